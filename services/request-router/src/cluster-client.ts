@@ -70,5 +70,6 @@ export function connectToCluster(deps: ClusterClientDeps, config: ClusterClientC
     reachability,
   ];
   const cluster = { follower, controlClient, refreshMap, syncMap, catalog, dispatcher, tableWaitMs };
-  return { cluster, canServe, readiness, requester, transport, services };
+  const reached = (): readonly string[] => reachability.responding().filter((name) => !isSilent(name));
+  return { cluster, canServe, reached, readiness, requester, transport, services };
 }

@@ -63,6 +63,7 @@ export function createPipeline(deps: PipelineDeps): (request: RouterRequest) => 
         return deps.responseFaults.slowDown(request, requestState, response, record);
       }
       const sent = dropIfLost(response, requestState);
+      if (sent.status === 0) deps.metrics.unanswered();
       if (requestState.unmarked !== undefined) deps.responseFaults?.noteResponse(requestState, sent.status);
       deps.recorder?.record(request, requestState, sent, ended);
       const { admitted } = requestState;

@@ -2,6 +2,7 @@
 // parses the flags, gives the router (request-router.ts) its clock, network and random numbers, puts the HTTP server in
 // front of it, and stops both on request. A second HTTP port serves health, status and metrics to operators.
 import { existsSync } from "node:fs";
+import { clockSkewMs } from "@azimuth/auth/verify-request.ts";
 import { ActiveFaults } from "@azimuth/faults/active-faults.ts";
 import { faultsRoute } from "@azimuth/faults/faults-route.ts";
 import {
@@ -99,7 +100,10 @@ function start(
     rejectGet: args.rejectGet,
     forward: args.otherServices === undefined ? undefined : createForwarder(args.otherServices, clock, scope),
     isHealthy: () => router.isReady(), isStarting: () => startingFile !== undefined && existsSync(startingFile),
-    unanswered: (requestId) => router.recorder.unanswered(requestId),
+    unanswered(requestId) {
+      router.recorder.unanswered(requestId);
+      router.metrics.unanswered();
+    },
     isRestPath: (path) => router.isRestPath(path),
     handleOther(request, respond, fail) {
       const response = router.handleOther({ ...withoutUrl(regions.asSent(request)), vpcEndpoint });
@@ -111,7 +115,8 @@ function start(
   });
   const servers = [serve(listen.port), ...Array.from(args.vpcEndpoints, ([id, port]) => serve(+port, id))];
   host.onStop(createShutdown(router, servers, () => host.exit(0)));
-  const status = (): unknown => ({ ...routerStatus(router, args), ...regions.status(), peers: transport.peers() });
+  const status = (): unknown =>
+    ({ ...routerStatus(router, args, clock.wallNow()), ...regions.status(), peers: transport.peers() });
   const routes = {
     ...adminRoutes(router, metrics, status),
     ...recordRoutes(router.recorder),
@@ -180,8 +185,12 @@ function functionEnvironment(router: RequestRouter, { endpoint, config, regions,
   };
 }
 
-function routerStatus(router: RequestRouter, { config, endpoint }: RouterArguments) {
-  const { revision, clusterId, nodes, tables, partitions } = router.map();
+function routerStatus(router: RequestRouter, { config, endpoint }: RouterArguments, now: number) {
+  const { revision, clusterId, nodes, tables, partitions, control } = router.map();
   const { name, zone, region } = config;
-  return { name, zone, region, endpoint, clusterId, revision, nodes, tables, partitions };
+  return {
+    name, zone, region, endpoint, clusterId, revision, nodes, tables, partitions, control,
+    ready: router.isReady(), reached: router.reached(),
+    ...(config.authentication && { signatureTimes: [now - clockSkewMs, now + clockSkewMs] }),
+  };
 }

@@ -47,7 +47,7 @@ import { Recorder } from "./record/recorder.ts";
 import { RequestTraces } from "./record/request-traces.ts";
 import { withVersionsRecorded } from "./record/versioned-writes.ts";
 import { withSpans } from "./traced-dispatcher.ts";
-import { createRouterMetrics } from "./metrics/router-metrics.ts";
+import { createRouterMetrics, type RouterMetrics } from "./metrics/router-metrics.ts";
 import type { RouterRequest } from "@azimuth/aws-protocol/router-request.ts";
 import { Transfers, type TransfersDeps } from "@azimuth/aws-services/transfers/transfers.ts";
 import { createLoadShedder, type LoadShedder, type LoadShedderDeps } from "./load-shedding/load-shedder.ts";
@@ -131,6 +131,9 @@ export interface RequestRouter {
   /** Whether a service's REST API owns the path, so that `handleOther` takes requests of every method. */
   isRestPath(path: string): boolean;
   map(): ClusterMap;
+  /** Returns the names of the nodes that respond, directly or through a relay. */
+  reached(): readonly string[];
+  readonly metrics: RouterMetrics;
   readonly recorder: Recorder;
   /** Undefined unless the cluster has several regions. */
   readonly replication: ReplicationRecords | undefined;
@@ -147,7 +150,7 @@ export function createRequestRouter(deps: RequestRouterDeps, config: RequestRout
   const { random, log, faults } = deps;
   const clock = createAwakeClock(deps.clock);
   const { deadlineMs = defaultDeadlineMs, region, accountId } = config;
-  const { cluster, canServe, readiness, requester, transport, services: connectionServices } = connectToCluster(
+  const { cluster, canServe, reached, readiness, requester, transport, services: ofConnection } = connectToCluster(
     { ...deps, clock, expired: (table, items) => meter.expired(table, items) }, config);
   const { follower, controlClient, syncMap, catalog, dispatcher, tableWaitMs } = cluster;
   const series = new MinuteSeries(clock);
@@ -181,11 +184,11 @@ export function createRequestRouter(deps: RequestRouterDeps, config: RequestRout
   const remoteRestores = regionLinks && archive && new RemoteRestores({ ...shared, ...access, regionLinks, archive });
   const serviceDeps = { awsServices, authenticate, log, gate: access.serviceGate };
   const restPaths = awsServices.flatMap((service) => service.restPaths ?? []);
+  const routerMetrics = createRouterMetrics(deps.metrics, routerOperations.keys(), meter);
   const handle = createPipeline({
     transfers, recorder, clock, log, syncMap, authenticate, catalog, controlClient, deadlineMs, tableWaitMs,
     ...(faults && { responseFaults: createResponseFaultInjector({ faults, clock, random: random.split("answers") }) }),
-    stopwatch: deps.clock, random: random.split("request-tokens"), gate: access.gate,
-    metrics: createRouterMetrics(deps.metrics, routerOperations.keys(), meter),
+    stopwatch: deps.clock, random: random.split("request-tokens"), gate: access.gate, metrics: routerMetrics,
     dispatcher: withSpans(
       globalTables ? withVersionsRecorded(admission.before(globalTables.strong.before(reads.dispatcher))) : metered),
     partitionsOf: (tableId) => follower.partitionsOf(tableId),
@@ -196,12 +199,12 @@ export function createRequestRouter(deps: RequestRouterDeps, config: RequestRout
   });
 
   const services: readonly Lifecycle[] = [
-    clock, ...connectionServices, admission, series, reads, readers, transfers, ...awsServices, access.replication,
+    clock, ...ofConnection, admission, series, reads, readers, transfers, ...awsServices, access.replication,
     ...globalTables?.parts ?? [], remoteRestores ?? {},
   ];
 
   return {
-    handle, recorder, readers,
+    handle, recorder, readers, reached, metrics: routerMetrics,
     replication: globalTables && { arrivals, report: () => globalTables.eventual.report() },
     handleOther: (request) => handleServiceRequest(serviceDeps, request),
     isRestPath: (path) => restPaths.some((prefix) => path.startsWith(prefix)),

@@ -24,5 +24,6 @@ test("failures are counted by their kind, and invented operations under one labe
     'SystemErrors{Operation="GetItem"} 1',
     'ThrottledRequests{Operation="GetItem"} 1',
     'ConditionalCheckFailedRequests{Operation="GetItem"} 1',
+    "azimuth_unanswered_requests_total 0",
   ]);
 });

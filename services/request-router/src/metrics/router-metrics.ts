@@ -15,6 +15,8 @@ export interface RouterMetrics extends Pick<OutcomeMeter, "returnedRecords"> {
   /** `operation` is the name that the client sent, not yet validated. */
   succeeded(operation: string, milliseconds: number, state?: MetricInput): void;
   failed(operation: string, error: DynamoDbException, state?: MetricInput): void;
+  /** Counts a request whose connection ended before its response. */
+  unanswered(): void;
 }
 
 const throttlingTypes = new Set([
@@ -44,7 +46,10 @@ export function createRouterMetrics(
     ThrottledRequests: counter("ThrottledRequests", "Requests that were throttled"),
     ConditionalCheckFailedRequests: counter("ConditionalCheckFailedRequests", "Writes whose condition was false"),
   };
+  const unanswered =
+    metrics.counter("azimuth_unanswered_requests_total", "Requests whose connection ended before the response");
   return {
+    unanswered: () => unanswered.increment(),
     returnedRecords: (stream, records) => meter?.returnedRecords(stream, records),
     succeeded(operation, milliseconds, state) {
       const label = labelOf(operation);

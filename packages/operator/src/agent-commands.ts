@@ -20,6 +20,8 @@ export interface ProcessReport {
   readonly lastExit: string | null;
   /** The last error line before an unexpected exit. The field's name is part of the agent's protocol. */
   readonly lastWords: string | null;
+  /** The last exit by a signal that the agent did not send, as from the kernel when memory runs out. */
+  readonly lastCrash?: { readonly at: number; readonly signal: string };
 }
 
 export interface AgentReport extends ProcessReport {
@@ -59,6 +61,14 @@ export interface ProcessesReply {
   readonly processes: readonly AgentReport[];
   /** The time since the agent began to shut down; absent until then. */
   readonly shuttingDownForMs?: number;
+  /** Present if the agent's container has a CPU limit. */
+  readonly cpu?: CpuLimit;
+}
+
+export interface CpuLimit {
+  readonly cores: number;
+  /** The total length of the scheduling periods in which the container has used up its limit. */
+  readonly throttledMs: number;
 }
 
 /** The header of a GET /processes whose sender polls continuously, and wants to learn of a shutdown. */

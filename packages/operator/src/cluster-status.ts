@@ -32,6 +32,8 @@ export interface ProcessView {
   readonly problem: string | null;
   /** The zones and processes that are running but that this process cannot reach. */
   readonly cutOffFrom: readonly string[];
+  /** Set if it nevertheless exchanges messages with a node of another zone, directly or through a relay. */
+  readonly isPartlyCutOff?: boolean;
   /** Whether the network partition is an injected fault, which `heal` ends. */
   readonly isCut: boolean;
 }
@@ -47,6 +49,10 @@ export interface NodeView extends ProcessView {
   /** The number of partitions that it leads. */
   readonly leading: number;
   readonly logBytes: number | null;
+  /** Set if it did not respond to this poll, but responds to a router. */
+  readonly isReachedByRouters?: boolean;
+  /** Set if its disk has no room for new data from clients. */
+  readonly isDiskFull?: boolean;
   /** The evidence that its disk or network is much slower than its peers'; absent if it is not. */
   readonly degraded?: {
     /** "stalled-disk", "slow-disk" or "slow-network". */
@@ -64,6 +70,12 @@ export interface RouterView extends ProcessView {
   readonly endpoint: string | null;
   readonly region: string | null;
   readonly revision: number | null;
+  /** Whether its GET /health succeeds. This and the next fields are absent if the router has not reported them. */
+  readonly isReady?: boolean;
+  /** The nodes that respond to it, directly or through a relay. */
+  readonly reached?: readonly string[];
+  /** Set if its clock is so wrong that it rejects a signature with the current time. */
+  readonly rejectsSignatures?: boolean;
 }
 
 type ShownStatus = Pick<
@@ -117,10 +129,31 @@ export interface ImpairedReplica {
 
 export interface ZoneView {
   readonly name: string;
-  /** "cut off" means that its nodes are running but none of them reaches the other zones. */
+  /**
+   * "cut off" means that its nodes are running but none of them reaches another zone. A zone that has lost only some of
+   * its links is "degraded", and `cutOffFrom` names them.
+   */
   readonly state: "up" | "degraded" | "cut off" | "down";
   readonly nodes: readonly string[];
   readonly cutOffFrom: readonly string[];
+}
+
+/** A connection that has failed between two running processes. */
+export interface BrokenLink {
+  readonly ends: readonly [string, string];
+  /** The time since the first of them noticed it. */
+  readonly lostMs: number;
+}
+
+/** Whether the requests of clients succeed (availability/assess-availability.ts). */
+export interface Availability {
+  /**
+   * "delayed" means that requests wait, and "partial" that some fail. "unavailable" means that no write of new data
+   * succeeds; reads may.
+   */
+  readonly state: "available" | "unknown" | "delayed" | "partial" | "unavailable";
+  /** The answer and its reason, with a full stop. */
+  readonly sentence: string;
 }
 
 export interface ClusterStatus {
@@ -147,6 +180,10 @@ export interface ClusterStatus {
   readonly links?: readonly LinkView[];
   /** The user's service in the zones, which only the console knows; absent if none runs. */
   readonly service?: ServiceView;
+  /** The first region's failed connections, apart from injected partitions; absent if there are none. */
+  readonly brokenLinks?: readonly BrokenLink[];
+  /** Present in the status of the console and of `azimuth status`. */
+  readonly availability?: Availability;
 }
 
 export interface ServiceView {

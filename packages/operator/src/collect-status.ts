@@ -6,12 +6,14 @@ import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import type { AgentReport } from "./agent-commands.ts";
 import type { FetchJson } from "./http.ts";
 import type {
-  ClusterStatus, NodeState, NodeView, PartitionView, ProcessView, RegionDetails, ReplicaView, RouterView, ZoneView,
+  BrokenLink, ClusterStatus, NodeState, NodeView, PartitionView, ProcessView, RegionDetails, ReplicaView, RouterView,
+  ZoneView,
 } from "./cluster-status.ts";
 import { findCuts, type Cuts, type PeerReport } from "./status/find-cuts.ts";
 import { grayFailureProblems, grayFailuresIn } from "./status/gray-failures.ts";
 import { impairedReplicas } from "./status/impaired-replicas.ts";
-import { listAt, numberAt, stringAt, textsAt } from "./json-fields.ts";
+import { unreportedPartitions } from "./status/unreported-partitions.ts";
+import { fieldOf, listAt, numberAt, stringAt, textsAt } from "./json-fields.ts";
 import type { Member } from "./members.ts";
 import { assessDamage } from "./scrub/assess-damage.ts";
 import { allNodesOf, membersIn, type RegionalMembers } from "./regions/region-sources.ts";
@@ -51,10 +53,10 @@ export async function collectStatus(fetchJson: FetchJson, sources: Sources, at: 
     const members = membersIn(listed, region);
     const nodes = nodeResponses.filter(({ member }) => members.nodes.includes(member));
     const routers = routerResponses.filter(({ member }) => members.routers.includes(member));
-    const details = regionDetails({ nodes, routers }, agents, at);
+    const { brokenLinks, ...details } = regionDetails({ nodes, routers }, agents, at);
     const asking = { fetchJson, timeoutMs: sources.timeoutMs, region };
     const { partitions, ...integrity } = await assessDamage(asking, { nodes, routers }, details.partitions);
-    return { details: { ...details, partitions }, routers, ...integrity };
+    return { details: { ...details, partitions }, routers, brokenLinks, ...integrity };
   };
   const assessed = await Promise.all((sources.regions ?? [undefined]).map((region) => regionOf(region?.name)));
   const regions = sources.regions && await Promise.all(sources.regions.map(async (region, position) => {
@@ -62,7 +64,7 @@ export async function collectStatus(fetchJson: FetchJson, sources: Sources, at: 
     const backlogs = await collectBacklogs(fetchJson, routers);
     return { ...region, ...details, backlogs, routerBodies: routers.map(({ body }) => body) };
   }));
-  const first = assessed[0]!.details;
+  const { details: first, brokenLinks } = assessed[0]!;
   const damage = assessed.flatMap((region) => region.damage);
   const lost = assessed.flatMap((region) => region.lost);
   const routers = regions?.flatMap((region) => region.routers) ?? first.routers;
@@ -76,6 +78,7 @@ export async function collectStatus(fetchJson: FetchJson, sources: Sources, at: 
     zones: first.zones, nodes: first.nodes, routers, others, tables: first.tables, partitions: first.partitions,
     ...(damage.length > 0 && { damage }),
     ...(lost.length > 0 && { lost }),
+    ...(brokenLinks.length > 0 && { brokenLinks }),
     problems: [
       ...agents.problems, ...nodeResponses.flatMap(diskWarning), ...assessed.flatMap((one) => one.problems),
       ...grayFailureProblems(nodeResponses.map(({ member, body }) => ({ name: member.name, body }))),
@@ -87,16 +90,32 @@ export async function collectStatus(fetchJson: FetchJson, sources: Sources, at: 
 /** Combines the responses of one region's processes. */
 function regionDetails(
   responses: Readonly<Record<"nodes" | "routers", readonly StatusResponse[]>>, { reports }: AgentReports, at: number,
-): RegionDetails {
+): RegionDetails & { readonly brokenLinks: readonly BrokenLink[] } {
   const peerReports = (some: readonly StatusResponse[], isRouter: boolean): readonly PeerReport[] =>
     some.flatMap((response) => peerReport(response, isRouter, reports, at));
   const cuts = findCuts([...peerReports(responses.nodes, false), ...peerReports(responses.routers, true)]);
   const view = (response: StatusResponse, kind: string): ProcessView =>
     processView(response, kind, { report: reports.get(response.member.name), cuts });
-  const partitions = partitionViews(responses.nodes, cuts);
-  const nodes = responses.nodes.map((response) => nodeView(response, view(response, "storage-node"), partitions));
-  const routers = responses.routers.map((response) => routerView(response, view(response, "request-router")));
-  return { zones: zoneViews(nodes), nodes, routers, tables: tableNames(responses.routers), partitions };
+  const routers = responses.routers.map((response) => routerView(response, view(response, "request-router"), at));
+  const processes = responses.nodes.map((response) => view(response, "storage-node"));
+  const unseen = processes.filter((node) => respondsOnlyToRouters(node, routers)).map(({ name }) => name);
+  const down = processes.filter(({ name, state }) => state !== "running" && !unseen.includes(name));
+  const reported = partitionViews(responses.nodes, cuts, unseen);
+  const unreported = unreportedPartitions(responses.routers.map(({ body }) => body), reported, down);
+  const partitions = [...reported, ...unreported].toSorted(byTableAndRange);
+  const nodes = responses.nodes.map((response, position) => ({
+    ...nodeView(response, processes[position]!, partitions),
+    ...(unseen.includes(response.member.name) && { isReachedByRouters: true }),
+  }));
+  return {
+    zones: zoneViews(nodes), nodes, routers, tables: tableNames(responses.routers), partitions,
+    brokenLinks: cuts.broken,
+  };
+}
+
+function respondsOnlyToRouters({ name, state, problem }: ProcessView, routers: readonly RouterView[]): boolean {
+  const isSilent = (state === "silent" || state === "unreachable") && problem !== "ECONNREFUSED";
+  return isSilent && routers.some(({ reached }) => reached?.includes(name));
 }
 
 /** Returns a warning if a node is low on disk space (services/storage-node, disk-guard.ts). */
@@ -149,6 +168,7 @@ function processView(
   { report, cuts }: { readonly report: AgentReport | undefined; readonly cuts: Cuts },
 ): ProcessView {
   const { name, zone } = response.member;
+  const cutOffFrom = cuts.cutOffFrom(name);
   return {
     name, zone, kind,
     state: stateOf(response, report),
@@ -156,7 +176,8 @@ function processView(
     pid: report?.pid ?? null,
     controllable: report !== undefined,
     problem: exitOf(report) ?? response.problem,
-    cutOffFrom: cuts.cutOffFrom(name),
+    cutOffFrom,
+    ...(cutOffFrom.length > 0 && cuts.reachesOtherZone(name) && { isPartlyCutOff: true }),
     isCut: listAt(report, "cutFrom").length > 0,
   };
 }
@@ -183,16 +204,21 @@ function nodeView(response: StatusResponse, view: ProcessView, partitions: reado
     replicas: groupsOf(response.body).length,
     leading: partitions.filter(({ leader }) => leader === view.name).length,
     logBytes: numberAt((response.body as { log?: unknown } | undefined)?.log, "bytes"),
+    ...(diskWarning(response).length > 0 && { isDiskFull: true }),
     ...grayFailuresIn(response.body),
   };
 }
 
-function routerView(response: StatusResponse, view: ProcessView): RouterView {
+function routerView(response: StatusResponse, view: ProcessView, at: number): RouterView {
+  const isReady = fieldOf(response.body, "ready");
+  const [earliest = at, latest = at] = listAt(response.body, "signatureTimes").map(Number);
   return {
     ...view,
     endpoint: stringAt(response.body, "endpoint"),
     region: stringAt(response.body, "region"),
     revision: numberAt(response.body, "revision"),
+    ...(typeof isReady === "boolean" && { isReady, reached: textsAt(response.body, "reached", "") }),
+    ...((at < earliest || at > latest) && { rejectsSignatures: true }),
   };
 }
 
@@ -210,10 +236,14 @@ function zoneViews(nodes: readonly NodeView[]): readonly ZoneView[] {
     const cut = running.filter(({ cutOffFrom }) => cutOffFrom.length > 0);
     const cutOffFrom = cut.length < running.length ? []
       : [...new Set(cut.flatMap((node) => node.cutOffFrom))].filter((other) => !nodes.includes(other)).toSorted();
-    const isHealthy = running.length === members.length && cut.length === 0;
-    const state = running.length === 0 ? "down" : cutOffFrom.length > 0 ? "cut off" : isHealthy ? "up" : "degraded";
-    return { name, state, nodes, cutOffFrom };
+    return { name, state: zoneStateOf(members, cutOffFrom), nodes, cutOffFrom };
   });
+}
+
+function zoneStateOf(members: readonly NodeView[], cutOffFrom: readonly string[]): ZoneView["state"] {
+  if (!members.some((node) => node.state === "running" || node.isReachedByRouters)) return "down";
+  if (cutOffFrom.length > 0 && !members.some((node) => node.isPartlyCutOff)) return "cut off";
+  return members.every((node) => node.state === "running" && node.cutOffFrom.length === 0) ? "up" : "degraded";
 }
 
 function tableNames(routers: readonly StatusResponse[]): readonly string[] {
@@ -221,7 +251,10 @@ function tableNames(routers: readonly StatusResponse[]): readonly string[] {
   return [...new Set(names)].toSorted();
 }
 
-function partitionViews(responses: readonly StatusResponse[], cuts: Cuts): readonly PartitionView[] {
+/** `unseen` are the nodes that respond only to routers. */
+function partitionViews(
+  responses: readonly StatusResponse[], cuts: Cuts, unseen: readonly string[],
+): readonly PartitionView[] {
   const names = new Map<number, string>();
   for (const { member, body } of responses) {
     const number = numberAt(body, "node");
@@ -232,13 +265,11 @@ function partitionViews(responses: readonly StatusResponse[], cuts: Cuts): reado
   const byGroup = Map.groupBy(reports, ({ group }) => numberAt(group, "group") ?? -1);
   const nameByNumber = new Map(responses.flatMap(({ body }) => listAt(body, "nodes"))
     .map((node) => [numberAt(node, "number") ?? 0, stringAt(node, "name") ?? ""]));
+  for (const [number, name] of nameByNumber) if (unseen.includes(name)) names.set(number, name);
   // Replication continues over a relayed link.
-  const relayed = new Set(responses.flatMap(({ member: { name }, body }) =>
-    (grayFailuresIn(body).relayed ?? []).flatMap(({ peer }) => [`${name} ${peer}`, `${peer} ${name}`])));
-  const isCut = (one: string, other: string): boolean => cuts.isCut(one, other) && !relayed.has(`${one} ${other}`);
-  const connectivity = { names, nameByNumber, cuts: { isCut } };
-  const views = [...byGroup].map(([group, members]) => partitionView(group, members, connectivity));
-  return views.toSorted(byTableAndRange);
+  const isCut = (one: string, other: string): boolean => cuts.isCut(one, other) && !cuts.isRelayed(one, other);
+  const connectivity = { names, nameByNumber, unseen, cuts: { isCut } };
+  return [...byGroup].map(([group, members]) => partitionView(group, members, connectivity));
 }
 
 /**
@@ -259,7 +290,9 @@ interface Report {
 }
 
 interface Connectivity {
-  /** The names of the responding nodes, by node number. */
+  /** The nodes that respond only to routers. */
+  readonly unseen: readonly string[];
+  /** The names of the nodes that respond to anyone, by node number. */
   readonly names: ReadonlyMap<number, string>;
   /** The names of all nodes in the cluster map. */
   readonly nameByNumber: ReadonlyMap<number, string>;
@@ -285,7 +318,9 @@ function partitionView(group: number, reports: readonly Report[], connectivity: 
     reportByNode: new Map(reports.map((report) => [report.member.name, report.group])),
     isResponding: (node) => [...connectivity.names.values()].includes(node),
     isCutFromLeader: (node) => leading !== undefined && connectivity.cuts.isCut(leading.member.name, node),
-  });
+  }).filter(({ node }) => !connectivity.unseen.includes(node));
+  const followed = connectivity.names.get(nodeOfReplica(numberAt(source?.group, "leader") ?? 0));
+  const leader = leading?.member.name ?? connectivity.unseen.find((name) => name === followed);
   // A replica that is behind may still have the range from before a split.
   const lastToken = firstText(leaderFirst, "lastToken");
   const current = leaderFirst.filter((report) => firstText([report], "lastToken") === lastToken);
@@ -297,7 +332,7 @@ function partitionView(group: number, reports: readonly Report[], connectivity: 
     lastToken,
     ...(keyRange !== null && { keyRange }),
     ...(cannotSplit !== null && { cannotSplit }),
-    leader: quorum ? leading?.member.name ?? null : null,
+    leader: quorum ? leader ?? null : null,
     term: termOf(source?.group),
     commit: Math.max(...reports.map((report) => numberAt(report.group, "commit") ?? 0)),
     items: statistic("items"),

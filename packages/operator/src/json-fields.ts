@@ -1,6 +1,6 @@
 // Reads fields of JSON that another process wrote. A field that is missing or of another type is null.
 
-function fieldOf(value: unknown, field: string): unknown {
+export function fieldOf(value: unknown, field: string): unknown {
   return typeof value === "object" && value !== null ? (value as Record<string, unknown>)[field] : undefined;
 }
 

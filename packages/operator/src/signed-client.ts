@@ -9,6 +9,8 @@ export interface Service {
   readonly endpoint: string;
   readonly region: string;
   readonly credentials: Credentials;
+  /** Lets a client with several endpoints choose another one after a failure, before it retries. */
+  readonly failOver?: (failed: string) => Promise<void>;
 }
 
 export interface SignedRequest {
@@ -53,6 +55,7 @@ export async function sendSigned(
   const headers = userAgent === undefined ? signed : { ...signed, "user-agent": userAgent };
   const result = await fetchJson(endpoint,
     { method: "POST", body: input, headers, timeoutMs, keepAlive, isPublic: true });
+  if (result.kind === "unreachable" || result.status >= 500) await service.failOver?.(endpoint);
   return classifyResponse(result);
 }
 

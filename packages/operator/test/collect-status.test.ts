@@ -141,7 +141,8 @@ async function collectCut(lost: readonly string[], since = -10_000, leaders: Rea
   const nodes = parseMembers("node-1=az-1=n:1,node-2=az-2=n:2,node-3=az-3=n:3,node-4=az-1=n:4,node-5=az-2=n:5,node-6=az-3=n:6");
   const isLost = (one: string, other: string) => lost.includes(`${one} ${other}`) || lost.includes(`${other} ${one}`);
   const peersOf = (name: string) => names.filter((other) => other !== name)
-    .map((other) => (isLost(name, other) ? { name: other, state: "lost", lostMs } : { name: other, state: "connected", lostMs: 0 }));
+    .map((other) => (isLost(name, other) ? { name: other, state: "lost", lostMs }
+      : { name: other, state: "connected", lostMs: 0, isIdle: true }));
   const groupOf = (name: string) => group(name in leaders ? "leader" : "follower", leaders[name] ?? 4, 20);
   const replies = Object.fromEntries(nodes.map(({ name, http }, index) =>
     [`http://${http}/status`, { ...node(index + 1, groupOf(name)), peers: peersOf(name) }]));
@@ -191,6 +192,11 @@ test("until nodes have detected all broken links, the zone that routers cannot r
   const cutOff = async (lostMs: number) => (await collectCut(link, undefined, {}, lostMs)).nodes.map((node) => node.cutOffFrom);
   assert.deepEqual(await cutOff(4000), [[], [], [], [], [], []]);
   assert.deepEqual(await cutOff(21_000), [["node-2"], ["node-1"], [], [], [], []]);
+});
+
+test("a router that reaches no node is cut off, and no zone is", async () => {
+  const { zones, routers } = await collectCut(between(["router-1"], [...others, "node-2", "node-5"]));
+  assert.deepEqual([zones.map(({ state }) => state), routers[0]?.cutOffFrom], [["up", "up", "up"], ["az-1", "az-2", "az-3"]]);
 });
 
 test("a node that is cut off from its own zone too leaves the zone degraded", async () => {

@@ -61,6 +61,7 @@ export class PeerLink {
   /** True if a message that expects a response was sent, and nothing has arrived since. */
   #awaitsResponse = false;
   #silentChecks = 0;
+  #checksSinceHeard = 0;
   /** True if the connection has completed a write since the last silence check. */
   #hasWritten = false;
   /** The time at which the peer became unreachable. */
@@ -77,6 +78,11 @@ export class PeerLink {
   /** The time for which the peer has been unreachable. It is undefined while connected, and before the first dial. */
   get lostMs(): number | undefined {
     return this.#lostAt === undefined ? undefined : this.#deps.clock.now() - this.#lostAt;
+  }
+
+  /** True if nothing has arrived for so long that the connection may be dead, although no response is due. */
+  get isIdle(): boolean {
+    return this.#checksSinceHeard >= silentChecksMax;
   }
 
   /** True if the link has no state worth keeping: no route, no connection and no dial. */
@@ -122,6 +128,7 @@ export class PeerLink {
     else if (connection.opener !== this.#deps.peer) this.#state = "idle";
     this.#failedDials = 0;
     this.#lostAt = undefined;
+    this.#checksSinceHeard = 0;
     const superseded = this.#connections.filter(
       (other) => other.incarnation !== connection.incarnation || other.opener === connection.opener,
     );
@@ -144,6 +151,7 @@ export class PeerLink {
 
   /** Records that something arrived from the peer. */
   heard(): void {
+    this.#checksSinceHeard = 0;
     this.#awaitsResponse = false;
     this.#silentChecks = 0;
   }
@@ -214,6 +222,7 @@ export class PeerLink {
    * check runs before the input is read. A peer that is still consuming a backlog of writes does not count as silent.
    */
   #checkSilence(): void {
+    this.#checksSinceHeard++;
     if (this.#hasWritten && this.#window.unwritten > 0) this.#silentChecks = 0;
     this.#hasWritten = false;
     if (!this.#awaitsResponse || ++this.#silentChecks <= silentChecksMax) return;

@@ -50,6 +50,8 @@ export interface PeerReport {
   readonly state: "connected" | "lost" | "cut";
   /** The time for which the peer has been lost, or 0. */
   readonly lostMs: number;
+  /** Set for a connection on which nothing has arrived for seconds. */
+  readonly isIdle?: true;
 }
 
 /** A Transport with fault injection and status reports. */
@@ -158,7 +160,7 @@ class Channels implements StreamTransport {
     const others = [...this.#linkByPeer].flatMap(([name, link]): PeerReport[] => {
       if (this.#networkPartition.has(name)) return [];
       link.probe();
-      if (link.isConnected) return [{ name, state: "connected", lostMs: 0 }];
+      if (link.isConnected) return [{ name, state: "connected", lostMs: 0, ...(link.isIdle && { isIdle: true }) }];
       return link.lostMs === undefined ? [] : [{ name, state: "lost", lostMs: Math.round(link.lostMs) }];
     });
     return [...cut, ...others].toSorted((left, right) => (left.name < right.name ? -1 : 1));

@@ -4,7 +4,7 @@
 import type { NodeAction } from "@azimuth/cluster/control/commands.ts";
 import { EventLog, type EventList } from "@azimuth/console/event-log.ts";
 import { EventReader } from "@azimuth/console/event-reader.ts";
-import type { FaultSpec } from "@azimuth/faults/fault.ts";
+import type { CurrentFault, FaultSpec } from "@azimuth/faults/fault.ts";
 import { makeLogin } from "@azimuth/foundation/tls/real-login.ts";
 import { fetchJsonOf } from "@azimuth/local-cluster/local-agent.ts";
 import { readLocalCluster, tlsFolder } from "@azimuth/local-cluster/local-files.ts";
@@ -15,7 +15,7 @@ import { collectStatus, type Sources } from "@azimuth/operator/collect-status.ts
 import { collectHeat } from "@azimuth/operator/heat/collect-heat.ts";
 import { heatMap, type HeatMap } from "@azimuth/operator/heat/heat-map.ts";
 import { loginHeaders, type FetchJson, type FetchResult } from "@azimuth/operator/http.ts";
-import { stringAt } from "@azimuth/operator/json-fields.ts";
+import { fieldOf, listAt, stringAt } from "@azimuth/operator/json-fields.ts";
 import type { LocateRequest } from "@azimuth/operator/locate/locate-key.ts";
 import { listCopies, requestNodeAction } from "@azimuth/operator/node-actions.ts";
 import { requestScrub } from "@azimuth/operator/scrub/request-scrub.ts";
@@ -60,7 +60,7 @@ export interface NodeManager {
 export interface ClusterClient {
   readonly isLocal: boolean;
   status(): Promise<ClusterStatus>;
-  /** Returns the status with the user's service, unless the console, which knows the service, does not respond. */
+  /** Returns the status with the availability, and with the user's service if the console, which knows it, responds. */
   statusWithService(): Promise<ClusterStatus>;
   /** Returns the console's events whose id is above `after`. They include those of nodes that have died since. */
   events(after: number): Promise<EventList>;
@@ -130,6 +130,10 @@ function localClient(
     const reply = await fetchConsole(`${cluster.console}/api/service`, { timeoutMs: statusTimeoutMs });
     return ((reply.kind === "reply" && reply.body || {}) as Pick<ClusterStatus, "service">).service;
   };
+  const readAvailability = async (): Promise<ClusterStatus["availability"]> => {
+    const reply = await fetchConsole(`${cluster.console}/api/status`, { timeoutMs: 2 * statusTimeoutMs });
+    return reply.kind === "reply" ? fieldOf(reply.body, "availability") as ClusterStatus["availability"] : undefined;
+  };
   // Only the console knows the instances of a service, so it gets the faults that may concern one.
   const throughConsole = remoteClient(fetchConsole, cluster.console);
   const concernsService = async ({ kind, target }: { readonly kind: string; readonly target?: string }) =>
@@ -139,8 +143,9 @@ function localClient(
     isLocal: true,
     status,
     async statusWithService() {
-      const [found, service] = [await status(), await readService()];
-      return { ...found, ...(service && { service }) };
+      const [found, service, answer] = await Promise.all([status(), readService(), readAvailability()]);
+      const availability = answer ?? await assessWithoutConsole(fetchJson, sources, found);
+      return { ...found, ...(service && { service }), availability };
     },
     events: (after) => whenRunning(() => throughConsole.events(after)),
     eventsOfNodes: () => whenRunning(() => readEventsOfNodes(new EventReader(fetchJson, sources), now())),
@@ -166,6 +171,13 @@ function localClient(
       listReplicas: () => whenRunning(() => listCopies(fetchJson, nodeSources)),
     },
   };
+}
+
+/** The answer lacks what only the console has: the recent traffic, and how long a leader has been missing. */
+async function assessWithoutConsole(fetchJson: FetchJson, sources: Sources, status: ClusterStatus) {
+  const { assessAvailability } = await import("@azimuth/operator/availability/assess-availability.ts");
+  const { body } = await listFaults({ fetchJson }, sources);
+  return assessAvailability({ status, faults: listAt(body, "faults") as readonly CurrentFault[] });
 }
 
 async function readEventsOfNodes(reader: EventReader, now: number): Promise<Omit<EventList, "run">> {

@@ -21,6 +21,7 @@ export function statusTable(status: ClusterStatus, options: TableOptions): strin
   const zones = regions.length === 0 ? status.zones : regions.flatMap((region) => region.zones);
   const sections = [
     `${status.cluster}${status.endpoint === null ? "" : `   ${status.endpoint}`}`,
+    availabilityLine(status, options),
     ...regionTables(status, options.colour),
     nodeTable(nodes, options),
     processTable([...status.routers, ...status.others], options),
@@ -35,14 +36,22 @@ export function statusTable(status: ClusterStatus, options: TableOptions): strin
   return `${sections.filter((section) => section !== "").join("\n\n")}\n`;
 }
 
+function availabilityLine({ availability }: ClusterStatus, { colour }: TableOptions): string {
+  if (availability === undefined) return "";
+  const colours =
+    { available: undefined, unknown: "yellow", delayed: "yellow", partial: "red", unavailable: "red" } as const;
+  return styled(availability.sentence, colours[availability.state], colour);
+}
+
 /** Returns the lines below the tables: which processes are cut off from which, and why any exited unexpectedly. */
 function problemLines({ zones, nodes, routers, others }: ClusterStatus): string {
-  const cutZones = zones.filter(({ state }) => state === "cut off");
+  const cutZones = zones.filter(({ cutOffFrom }) => cutOffFrom.length > 0);
   const isInCutZone = ({ zone }: ProcessView): boolean => cutZones.some(({ name }) => name === zone);
   const processes = [...nodes, ...routers, ...others];
   const cut = [...cutZones, ...processes.filter((process) => isCutOff(process) && !isInCutZone(process))];
   return [
     ...cut.map(({ name, cutOffFrom }) => `${name} is cut off from ${cutOffFrom.join(", ")}.`),
+    ...nodes.filter((node) => node.isReachedByRouters).map(({ name }) => `${name} responds only to the routers.`),
     ...processes.filter(({ state }) => state === "exited").map(({ name, problem }) => `${name} ${problem}`),
   ].join("\n");
 }
@@ -149,6 +158,7 @@ function stateText(process: ProcessView, options: TableOptions): string {
     running: undefined, paused: "yellow", stopped: "yellow", silent: "yellow",
     killed: "red", exited: "red", unreachable: "red",
   };
+  if (process.isPartlyCutOff) return styled("partly cut off", "yellow", options.colour);
   if (isCutOff(process)) return styled("cut off", "red", options.colour);
   return styled(process.state, colours[process.state], options.colour);
 }

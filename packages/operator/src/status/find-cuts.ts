@@ -4,9 +4,11 @@
 // When one zone loses all others, they lose it too. Only the zone that lost the most others is shown as cut off.
 //
 // Processes detect a dead link after 3 to 20 seconds, connection by connection, because nodes seldom send requests to
-// every other node. Until that time has passed, a lost connection counts only for a process that is isolated. Routers
-// poll all nodes continuously, so they show which nodes are isolated: those that no router outside their zone reaches.
-import { listAt, numberAt, stringAt } from "../json-fields.ts";
+// every other node. Until that time has passed, a lost connection counts only if it is relayed, or for a process that
+// is isolated. Routers poll all nodes continuously, so they show which nodes are isolated: those that no router outside
+// their zone reaches. In that time an idle connection shares the fate of the busy ones beside it.
+import type { BrokenLink } from "../cluster-status.ts";
+import { fieldOf, listAt, numberAt, stringAt, textsAt } from "../json-fields.ts";
 
 /** A process that is running and responds. */
 export interface PeerReport {
@@ -24,6 +26,12 @@ export interface Cuts {
   isCut(one: string, other: string): boolean;
   /** Returns what a process cannot reach: whole zones, or single processes if it reaches the rest of their zone. */
   cutOffFrom(name: string): readonly string[];
+  /** Returns whether a third node forwards the messages between two processes. */
+  isRelayed(one: string, other: string): boolean;
+  /** Returns whether a process exchanges messages with a node outside its zone, directly or through a relay. */
+  reachesOtherZone(name: string): boolean;
+  /** The connections that have failed, without those that a process itself blocks for an injected partition. */
+  readonly broken: readonly BrokenLink[];
 }
 
 /**
@@ -35,49 +43,118 @@ type Link = "cut" | "fresh" | "whole" | "unknown";
 interface Peer {
   readonly state: string;
   readonly lostMs: number;
+  readonly isIdle: boolean;
 }
 
 /** The longest time that an idle connection takes to be detected as dead. */
 const allNoticedMs = 20_000;
 
 export function findCuts(reports: readonly PeerReport[]): Cuts {
-  const byName = new Map(reports.map((report) => [report.name, { report, peers: peersIn(report.body) }]));
+  return new Links(reports);
+}
 
-  const link = (one: string, other: string): Link => {
-    const [left, right] = [byName.get(one), byName.get(other)];
+class Links implements Cuts {
+  readonly #reports: readonly PeerReport[];
+  readonly #byName: ReadonlyMap<string, PeerReport & { readonly peers: ReadonlyMap<string, Peer> }>;
+  readonly #relayed: ReadonlySet<string>;
+  readonly #isolated: ReadonlySet<string>;
+  /** For each process, the zones in which it has just lost a connection. */
+  readonly #freshZonesByName: ReadonlyMap<string, ReadonlySet<string | null>>;
+
+  constructor(reports: readonly PeerReport[]) {
+    this.#reports = reports;
+    this.#byName = new Map(reports.map((report) => [report.name, { ...report, peers: peersIn(report.body) }]));
+    this.#relayed = new Set(reports.flatMap(({ name, body }) =>
+      textsAt(body, "relayed", "peer").flatMap((peer) => [`${name} ${peer}`, `${peer} ${name}`])));
+    this.#isolated = new Set(reports.map(({ name }) => name).filter((name) => this.#isIsolated(name)));
+    this.#freshZonesByName = new Map(reports.map(({ name }) => {
+      const lost = this.#outsideZoneOf(name).filter((other) => this.#reportedLink(name, other.name) === "fresh");
+      return [name, new Set(lost.map(({ zone }) => zone))];
+    }));
+  }
+
+  get broken(): readonly BrokenLink[] {
+    const names = this.#reports.map(({ name }) => name);
+    return names.flatMap((one, at) => names.slice(at + 1).flatMap((other): readonly BrokenLink[] => {
+      const ends = this.#endsOf(one, other);
+      if (!isBroken(this.#reportedLink(one, other)) || ends.some(({ state }) => state === "cut")) return [];
+      return [{ ends: [one, other], lostMs: Math.max(...ends.map(({ lostMs }) => lostMs)) }];
+    }));
+  }
+
+  isCut(one: string, other: string): boolean {
+    return isBroken(this.#link(one, other));
+  }
+
+  isRelayed(one: string, other: string): boolean {
+    return this.#relayed.has(`${one} ${other}`);
+  }
+
+  reachesOtherZone(name: string): boolean {
+    return this.#outsideZoneOf(name).some((other) =>
+      !other.isRouter && (this.#link(name, other.name) === "whole" || this.isRelayed(name, other.name)));
+  }
+
+  cutOffFrom(name: string): readonly string[] {
+    const links = this.#reports.map((report) => ({ ...report, link: this.#link(name, report.name) }));
+    // A relay to a zone shows that the zone is not about to turn out isolated.
+    const hasRelayTo = (zone: string | null): boolean =>
+      links.some((other) => other.zone === zone && this.isRelayed(name, other.name));
+    const cut = links.filter(({ link }) => isBroken(link)).filter((other) => this.#isolated.has(name) ||
+      (!this.#isolated.has(other.name) && (other.link === "cut" || hasRelayTo(other.zone))));
+    const isWhole = (zone: string | null): boolean => zone === null || zone === this.#zoneOf(name) ||
+      links.some((other) => other.zone === zone && other.link === "whole");
+    return [...new Set(cut.map((other) => (isWhole(other.zone) ? other.name : other.zone as string)))].toSorted();
+  }
+
+  #link(one: string, other: string): Link {
+    const reported = this.#reportedLink(one, other);
+    if (reported !== "whole" || this.#zoneOf(one) === this.#zoneOf(other)) return reported;
+    if (!this.#endsOf(one, other).every(({ isIdle }) => isIdle)) return reported;
+    const hasLostZoneOf = (name: string, peer: string) => this.#freshZonesByName.get(name)?.has(this.#zoneOf(peer));
+    const isJustIsolated = (name: string) => this.#isolated.has(name) && this.#freshZonesByName.get(name)?.size !== 0;
+    const isDead = [one, other].some(isJustIsolated) || (hasLostZoneOf(one, other) && hasLostZoneOf(other, one));
+    return isDead ? "fresh" : "whole";
+  }
+
+  #reportedLink(one: string, other: string): Link {
+    const [left, right] = [this.#byName.get(one), this.#byName.get(other)];
     if (left === undefined || right === undefined || one === other) return "unknown";
-    const reported = [left.peers.get(other), right.peers.get(one)].filter((peer) => peer !== undefined);
+    // Routers have no connections to each other, although an injected partition names them.
+    if (left.isRouter && right.isRouter) return "unknown";
+    const reported = this.#endsOf(one, other);
     if (reported.some(({ state }) => state === "cut")) return "cut";
     const lost = reported.filter(({ state }) => state === "lost").map(({ lostMs }) => lostMs);
     // One end may have noticed what the other has not.
     if (lost.length === 0) return reported.length > 0 ? "whole" : "unknown";
-    if (!left.report.isSettled || !right.report.isSettled) return "unknown";
+    if (!left.isSettled || !right.isSettled) return "unknown";
     return Math.max(...lost) < allNoticedMs ? "fresh" : "cut";
-  };
-  const linksOf = (name: string) => reports.map((report) => ({ ...report, link: link(name, report.name) }));
-  const isIsolated = (name: string): boolean => {
-    const zone = byName.get(name)?.report.zone ?? null;
-    const outside = linksOf(name).filter((other) => zone === null || other.zone !== zone);
-    const routers = outside.filter(({ isRouter }) => isRouter);
-    const count = (links: readonly { readonly link: Link }[], isSought: (link: Link) => boolean): number =>
-      links.filter((other) => isSought(other.link)).length;
-    const isWhole = (link: Link): boolean => link === "whole";
-    if (count(routers, isWhole) > 0) return false;
-    return count(routers, isBroken) > 0 || count(outside, isBroken) > count(outside, isWhole);
-  };
-  const isolated = new Set(reports.map(({ name }) => name).filter(isIsolated));
+  }
 
-  return {
-    isCut: (one, other) => isBroken(link(one, other)),
-    cutOffFrom(name) {
-      const links = linksOf(name);
-      const cut = links.filter((other) =>
-        (isolated.has(name) ? isBroken(other.link) : other.link === "cut" && !isolated.has(other.name)));
-      const isWhole = (zone: string | null): boolean => zone === null || zone === byName.get(name)?.report.zone ||
-        links.some((other) => other.zone === zone && other.link === "whole");
-      return [...new Set(cut.map((other) => (isWhole(other.zone) ? other.name : other.zone as string)))].toSorted();
-    },
-  };
+  #isIsolated(name: string): boolean {
+    const outside = this.#outsideZoneOf(name);
+    const linksTo = (others: readonly PeerReport[]) => others.map((other) => this.#reportedLink(name, other.name));
+    // A router that reaches no node at all tells nothing about any of them.
+    const routers = outside.filter((router) =>
+      router.isRouter && this.#reports.some((node) => this.#reportedLink(router.name, node.name) === "whole"));
+    const [all, ofRouters] = [linksTo(outside), linksTo(routers)];
+    if (ofRouters.includes("whole")) return false;
+    return ofRouters.some(isBroken) || all.filter(isBroken).length > all.filter((link) => link === "whole").length;
+  }
+
+  #endsOf(one: string, other: string): readonly Peer[] {
+    return [this.#byName.get(one)?.peers.get(other), this.#byName.get(other)?.peers.get(one)]
+      .filter((peer) => peer !== undefined);
+  }
+
+  #outsideZoneOf(name: string): readonly PeerReport[] {
+    const zone = this.#zoneOf(name);
+    return this.#reports.filter((other) => zone === null || other.zone !== zone);
+  }
+
+  #zoneOf(name: string): string | null {
+    return this.#byName.get(name)?.zone ?? null;
+  }
 }
 
 function isBroken(link: Link): boolean {
@@ -87,6 +164,9 @@ function isBroken(link: Link): boolean {
 function peersIn(body: unknown): ReadonlyMap<string, Peer> {
   return new Map(listAt(body, "peers").map((peer) => [
     stringAt(peer, "name") ?? "",
-    { state: stringAt(peer, "state") ?? "", lostMs: numberAt(peer, "lostMs") ?? Infinity },
+    {
+      state: stringAt(peer, "state") ?? "", lostMs: numberAt(peer, "lostMs") ?? allNoticedMs,
+      isIdle: fieldOf(peer, "isIdle") === true,
+    },
   ]));
 }

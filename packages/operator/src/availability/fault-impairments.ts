@@ -1,0 +1,44 @@
+// Finds the injected faults with which routers fail or delay requests. A probe cannot observe them: it would use up a
+// fault that counts calls, change a seeded selection, and miss a fault that is limited to a user's table.
+import type { CurrentFault, Fault } from "@azimuth/faults/fault.ts";
+import { describeFault } from "@azimuth/faults/fault-names.ts";
+import { namesKeys } from "@azimuth/faults/key-filter.ts";
+import { rampLevel, rampOf } from "@azimuth/faults/ramp.ts";
+import { failing, type Impairment } from "./impairment.ts";
+
+type RequestFault = Extract<Fault, { readonly kind: "answers" | "endpoint" }>;
+
+const delayingEffects = ["late", "trickle", "partly"];
+/** These spare open connections, or the clients that ignore checksums. */
+const selectiveEffects = ["no-new-connections", "wrong-crc32"];
+
+/** `routers` are the names of those that get requests. */
+export function faultImpairments(
+  faults: readonly CurrentFault[], routers: readonly string[], at: number,
+): readonly Impairment[] {
+  const failingRouters = new Set<string>();
+  return faults.flatMap((active): readonly Impairment[] => {
+    const { fault, processes } = active;
+    if (fault.kind !== "answers" && fault.kind !== "endpoint") return [];
+    const percent = (fault.percent ?? 100) * strengthOf(active, at);
+    // A fault for a number of calls stays active when it is used up, so only the traffic can show its effect.
+    const isLimited = (fault.nth ?? fault.times) !== undefined;
+    if (percent === 0 || isLimited || !routers.some((name) => processes.includes(name))) return [];
+    const effect = fault.kind === "answers" ? fault.disturbance : fault.effect;
+    const cause = `a fault is active (${describeFault(fault)})`;
+    if (delayingEffects.includes(effect)) return [{ state: "delayed", effect: "responses are delayed", cause }];
+    if (percent === 100 && matchesAll(fault) && !selectiveEffects.includes(effect)) {
+      for (const name of processes) failingRouters.add(name);
+    }
+    return [failing({ isTotal: routers.every((name) => failingRouters.has(name)) }, cause)];
+  });
+}
+
+/** Returns the fraction of its full strength that a fault has at that time. */
+export function strengthOf({ fault, since, until }: CurrentFault, at: number): number {
+  return rampLevel(rampOf(fault) ?? {}, { since, ...(until !== null && { until }) }, at);
+}
+
+function matchesAll(fault: RequestFault): boolean {
+  return (fault.operation ?? fault.table ?? fault.caller ?? fault.attempts) === undefined && !namesKeys(fault);
+}

@@ -1,0 +1,70 @@
+// Finds the partitions that cannot serve requests: those without a quorum, without a leader that the routers reach, or
+// without a majority of working disks. Eventually consistent reads need only one replica, so they are named apart.
+import type { CurrentFault } from "@azimuth/faults/fault.ts";
+import type { PartitionView, RegionDetails } from "../cluster-status.ts";
+import { strengthOf } from "./fault-impairments.ts";
+import { failing, requestDeadlineMs, type Impairment } from "./impairment.ts";
+
+export interface PartitionEvidence extends Pick<RegionDetails, "nodes" | "routers" | "partitions"> {
+  readonly at: number;
+  readonly faults: readonly CurrentFault[];
+  /** The groups that have had no reachable leader for longer than a request waits. */
+  readonly stalled: ReadonlySet<number>;
+}
+
+const needingLeader = "writes and consistent reads";
+
+export function partitionImpairments(evidence: PartitionEvidence): readonly Impairment[] {
+  const { nodes, partitions, faults, stalled, at } = evidence;
+  const used = partitionsOfClients(partitions);
+  const whose = ({ length }: readonly PartitionView[]): string => {
+    if (used[0]?.group === 0) return "the control plane has";
+    if (used.length === 1) return "the tables' only partition has";
+    return `${length} of the tables' ${used.length} partitions ${length === 1 ? "has" : "have"}`;
+  };
+  const fail = (requests: string, some: readonly PartitionView[], what: string): readonly Impairment[] =>
+    (some.length === 0 ? [] : [failing({ isTotal: some.length === used.length, requests }, `${whose(some)} ${what}`)]);
+  const wait = (effect: string, some: readonly PartitionView[], what: string): readonly Impairment[] =>
+    (some.length === 0 ? [] : [{ state: "delayed", effect, cause: `${whose(some)} ${what}` }]);
+  const dependingOn = (bad: readonly string[]) => used.filter((partition) => needsOneOf(partition, bad));
+  const slowerThan = (ms: number): readonly string[] => faults.flatMap((active) =>
+    (active.fault.kind === "slow-disk" && active.fault.ms * strengthOf(active, at) >= ms ? active.processes : []));
+  const full = nodes.filter(({ isDiskFull }) => isDiskFull).map(({ name }) => name);
+  const waiting = withoutReachableLeader({ ...evidence, partitions: used });
+  const isControlDown = partitions.some(({ group, quorum }) => group === 0 && !quorum);
+  return [
+    ...fail("requests", used.filter(({ replicas }) => replicas.length === 0), "no running replica"),
+    ...fail(needingLeader, used.filter(({ quorum }) => !quorum), "no quorum"),
+    ...fail(needingLeader, waiting.filter(({ group, quorum }) => !quorum || stalled.has(group)), "no reachable leader"),
+    ...fail("writes of new data", dependingOn(full), "too few replicas with disk space"),
+    ...fail("writes", dependingOn(slowerThan(requestDeadlineMs)), "too few disks that sync in time"),
+    ...isControlDown ? [tablesCannotChange] : [],
+    ...wait("requests wait", waiting, "no reachable leader"),
+    ...wait("writes are slow", dependingOn(slowerThan(1)), "no quorum without a slow disk"),
+  ];
+}
+
+const tablesCannotChange: Impairment =
+  { state: "partial", effect: "requests that create or change tables fail", cause: "the control plane has no quorum" };
+
+/** Returns the partitions whose leader is missing, or is out of the reach of every ready router. */
+export function withoutReachableLeader(
+  { routers, partitions }: Pick<RegionDetails, "routers" | "partitions">,
+): readonly PartitionView[] {
+  const ready = routers.filter(({ isReady }) => isReady === true);
+  const isReached = (node: string) => ready.length === 0 || ready.some(({ reached }) => reached?.includes(node));
+  return partitions.filter(({ leader }) => leader === null || !isReached(leader));
+}
+
+/** Without a table, clients can use only the control plane. A partition without voters is still being created. */
+function partitionsOfClients(partitions: readonly PartitionView[]): readonly PartitionView[] {
+  const ofTables = partitions.filter(({ table, voters }) => table !== null && !table.startsWith("$") && voters > 0);
+  return ofTables.length > 0 ? ofTables : partitions.filter(({ group }) => group === 0);
+}
+
+/** Returns whether every quorum of the partition includes one of these nodes. */
+function needsOneOf({ replicas, impaired = [], voters }: PartitionView, nodes: readonly string[]): boolean {
+  const affected = replicas.filter(({ node }) => nodes.includes(node));
+  const missing = impaired.filter(({ node, state }) => state !== "lagging" && !nodes.includes(node));
+  return affected.length > 0 && voters - affected.length - missing.length <= voters / 2;
+}

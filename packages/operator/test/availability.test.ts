@@ -1,0 +1,89 @@
+// Tests what the status says about zones, quorums, replicas and requests, on a model of three and of six nodes.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { Fault } from "@azimuth/faults/fault.ts";
+import { assessAvailability, type AvailabilityEvidence } from "../src/availability/assess-availability.ts";
+import { isolated, modelStatus, zoneOf, type Damage } from "./model-cluster.ts";
+
+const endpoint = { silence: undefined, checks: 5, failed: 0 };
+const routers = ["router-1", "router-2", "router-3"];
+const answer = async (damage: Damage, more: Partial<AvailabilityEvidence> = {}) =>
+  assessAvailability({ status: await modelStatus(damage), faults: [], endpoint, ...more });
+const active = (fault: Fault, processes = routers) => ({ faults: [{ id: "1", fault, processes, since: 0, until: null }] });
+
+for (const nodeCount of [3, 6] as const) {
+  test(`every set of dead nodes out of ${nodeCount} leaves the quorums that counting gives`, async () => {
+    const nodes = Array.from({ length: nodeCount }, (_, index) => `node-${index + 1}`);
+    const perZone = nodeCount / 3;
+    for (let bits = 0; bits < 2 ** nodeCount; bits++) {
+      const down = nodes.filter((_, index) => bits & (1 << index));
+      const [a = 0, b = 0, c = 0] = ["az-1", "az-2", "az-3"].map((zone) => perZone - down.filter((node) => zoneOf(node) === zone).length);
+      const withQuorum = perZone * (a * b + a * c + b * c) - 2 * a * b * c;
+      const { partitions } = await modelStatus({ nodeCount, down });
+      assert.deepEqual(
+        [partitions.length, partitions.filter(({ quorum }) => quorum).length, partitions.filter(({ impaired }) => !impaired).length],
+        [perZone ** 3, withQuorum, a * b * c], down.join());
+      const expected = { 0: "unavailable", [perZone ** 3]: "available" }[withQuorum] ?? "partial";
+      assert.equal((await answer({ nodeCount, down })).state, expected, down.join());
+    }
+  });
+
+  for (const noticed of [{}, { lostMs: 1_000, isIdle: true }]) {
+    const when = `with ${nodeCount} nodes, ${noticed.isIdle ? "as soon as the routers notice" : "after a minute"}`;
+    test(`only an isolated zone is cut off, and two of them end the quorum, ${when}`, async () => {
+      for (const zone of ["az-1", "az-2", "az-3"]) {
+        const damage = { nodeCount, ...noticed, broken: isolated(zone) };
+        const status = await modelStatus(damage);
+        assert.deepEqual(status.zones.filter(({ state }) => state !== "up").map(({ name, state }) => [name, state]), [[zone, "cut off"]]);
+        for (const process of [...status.nodes, ...status.routers]) assert.equal(process.cutOffFrom.length, process.zone === zone ? 2 : 0);
+        for (const { impaired = [] } of status.partitions) assert.deepEqual(impaired.map(({ node }) => zoneOf(node)), [zone]);
+        assert.equal((await answer(damage)).state, "available");
+      }
+      const { sentence } = await answer({ nodeCount, ...noticed, broken: [...isolated("az-1"), ...isolated("az-2")] });
+      assert.match(sentence, /^Writes and consistent reads fail: .* no quorum\.$/);
+    });
+
+    test(`one broken link cuts off no zone and no replica, ${when}`, async () => {
+      const { zones, partitions } = await modelStatus({ nodeCount, ...noticed, broken: [["az-1", "az-2"]] });
+      assert.deepEqual(zones.map(({ state, cutOffFrom }) => [state, ...cutOffFrom]), [["degraded", "az-2"], ["degraded", "az-1"], ["up"]]);
+      assert.ok(partitions.every(({ quorum, impaired }) => quorum && impaired === undefined));
+    });
+  }
+}
+
+test("nodes that only the console cannot reach keep their replicas and their leaderships", async () => {
+  const { zones, partitions } = await modelStatus({ nodeCount: 3, hidden: ["node-1", "node-2"] });
+  assert.deepEqual(zones.map(({ state }) => state), ["degraded", "degraded", "up"]);
+  assert.deepEqual(partitions.map(({ leader, quorum, impaired }) => [leader, quorum, impaired]), [["node-1", true, undefined]]);
+});
+
+test("a dead router fails requests only if it is an endpoint, and a dead balancer fails all", async () => {
+  assert.equal((await answer({ down: ["router-1"] })).state, "available");
+  assert.match((await answer({ down: ["router-1"] }, { endpoint: undefined })).sentence, /^Requests to router-1 fail/);
+  const silent = { endpoint: { silence: "ECONNREFUSED", checks: 5, failed: 5 } };
+  assert.equal((await answer({}, silent)).sentence, "Requests fail: the endpoint does not respond (ECONNREFUSED).");
+  assert.equal((await answer({ down: routers }, silent)).sentence, "Requests fail: no router responds.");
+});
+
+test("an injected fault counts without any traffic, as far as it selects requests", async () => {
+  const errors = { kind: "answers", disturbance: "InternalServerError" } as const;
+  for (const [evidence, state] of [
+    [active(errors), "unavailable"], [active(errors, ["router-2"]), "partial"], [active({ ...errors, percent: 10 }), "partial"],
+    [active({ ...errors, table: "Things" }), "partial"], [active({ ...errors, nth: 1 }), "available"],
+    [active({ ...errors, disturbance: "late", ms: 50 }), "delayed"], [active({ kind: "endpoint", effect: "silent" }), "unavailable"],
+    [active({ kind: "slow-disk", target: "az-1", ms: 9_000 }, ["node-1", "node-4"]), "available"],
+    [active({ kind: "slow-disk", target: "two", ms: 9_000 }, ["node-1", "node-2"]), "partial"],
+  ] as const) assert.equal((await answer({}, evidence)).state, state, JSON.stringify(evidence));
+});
+
+test("requests wait for an election, and fail if it stalls", async () => {
+  const whole = await modelStatus({ nodeCount: 3 });
+  const status = { ...whole, partitions: whole.partitions.map((partition) => ({ ...partition, leader: null })) };
+  assert.equal((await answer({}, { status })).state, "delayed");
+  assert.equal((await answer({}, { status, stalled: new Set([1]) })).state, "unavailable");
+});
+
+test("failures of real requests count although nothing explains them", async () => {
+  const { sentence } = await answer({}, { traffic: { succeeded: 7, failed: 3, error: "ThrottlingException" } });
+  assert.equal(sentence, "Some requests fail: 3 of the last 10 got ThrottlingException.");
+});

@@ -39,6 +39,7 @@ export interface HostAgentDeps extends SupervisorDeps {
   readonly fetchJson: FetchJson;
   /** Reads the current manifest. It is absent if the agent has none. */
   readonly readManifest?: () => Pick<Manifest, "run" | "processes">;
+  readonly readCpuLimit?: (() => ProcessesReply["cpu"]) | undefined;
 }
 
 export interface HostAgentConfig extends Omit<SupervisorConfig, "environmentOf"> {
@@ -152,7 +153,11 @@ class Agent implements HostAgent {
   #reply(): ProcessesReply {
     const { name: agent, run } = this.#config;
     const shuttingDownForMs = this.#notice.elapsedMs;
-    return { agent, run, processes: this.list(), ...(shuttingDownForMs !== undefined && { shuttingDownForMs }) };
+    const cpu = this.#deps.readCpuLimit?.();
+    return {
+      agent, run, processes: this.list(), ...(shuttingDownForMs !== undefined && { shuttingDownForMs }),
+      ...(cpu && { cpu }),
+    };
   }
 
   /** Applies the current manifest. Callers cannot supply command lines: those come only from the agent's own file. */

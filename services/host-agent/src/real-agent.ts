@@ -9,6 +9,7 @@ import type { HttpHandler } from "@azimuth/operator/http.ts";
 import { startHttpServer } from "@azimuth/operator/http-server.ts";
 import type { Manifest } from "./agent-arguments.ts";
 import { createHostAgent, type HostAgent, type HostAgentDeps } from "./host-agent.ts";
+import { readCpuLimit } from "./real-cpu-limit.ts";
 import { holdTwins } from "./twin-ports.ts";
 
 export interface RealAgentDeps extends Omit<HostAgentDeps, "readManifest"> {
@@ -47,7 +48,8 @@ export async function startAgent(
     return latest;
   };
   const agent = createHostAgent(
-    { ...deps, ...(readManifest && { readManifest: () => holdPorts(readManifest()) }) },
+    // An agent without a manifest has one process, and a container of its own.
+    { ...deps, ...(readManifest ? { readManifest: () => holdPorts(readManifest()) } : { readCpuLimit }) },
     { name, run: manifest.run, specs: manifest.processes, stopLimitMs, restartDelayMs, shutdownOrder }, ended,
   );
   const metrics = createLazyMetrics(async () => {

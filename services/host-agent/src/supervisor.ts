@@ -56,6 +56,7 @@ interface Entry {
   lastExit: string | null;
   /** The last error line of a process that exited by itself. */
   lastWords: string | null;
+  lastCrash?: ProcessReport["lastCrash"];
   handle: ProcessHandle | undefined;
   /** The state that the next exit leads to, set by the command that causes it. */
   endsAs: "exited" | "killed" | "stopped";
@@ -122,6 +123,7 @@ export function createSupervisor(deps: SupervisorDeps, config: SupervisorConfig)
   const ended = (entry: Entry, exit: ProcessExit): void => {
     entry.lastExit = exit.failure ?? exit.signal ?? `code ${exit.code}`;
     entry.lastWords = entry.endsAs === "exited" ? (exit.lastErrorLine ?? null) : null;
+    if (entry.endsAs === "exited" && exit.signal) entry.lastCrash = { at: clock.wallNow(), signal: exit.signal };
     entry.handle = undefined;
     const ranForMs = clock.wallNow() - entry.since;
     setState(entry, entry.endsAs);
@@ -139,6 +141,7 @@ export function createSupervisor(deps: SupervisorDeps, config: SupervisorConfig)
 
   const kill = (entry: Entry): Promise<void> => {
     entry.restartTimer?.cancel();
+    if (awaitsRestart(entry)) setState(entry, "killed");
     if (entry.handle === undefined) return Promise.resolve();
     entry.endsAs = "killed";
     entry.handle.signal("SIGKILL");
@@ -147,6 +150,7 @@ export function createSupervisor(deps: SupervisorDeps, config: SupervisorConfig)
 
   const stop = async (entry: Entry): Promise<void> => {
     entry.restartTimer?.cancel();
+    if (awaitsRestart(entry)) setState(entry, "stopped");
     if (entry.handle === undefined) return;
     entry.endsAs = "stopped";
     entry.handle.signal("SIGTERM");
@@ -197,8 +201,12 @@ export function createSupervisor(deps: SupervisorDeps, config: SupervisorConfig)
   };
 }
 
+function awaitsRestart({ state, spec }: Entry): boolean {
+  return state === "exited" && spec.restart === "on-crash";
+}
+
 function reportOf(entry: Entry): ProcessReport {
-  const { spec, state, since, starts, lastExit, lastWords } = entry;
+  const { spec: { name, zone, kind }, state, since, starts, lastExit, lastWords, lastCrash } = entry;
   const pid = entry.handle?.pid ?? null;
-  return { name: spec.name, zone: spec.zone, kind: spec.kind, pid, state, since, starts, lastExit, lastWords };
+  return { name, zone, kind, pid, state, since, starts, lastExit, lastWords, ...(lastCrash && { lastCrash }) };
 }

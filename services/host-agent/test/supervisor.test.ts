@@ -139,3 +139,12 @@ test("a process that keeps crashing is restarted with exponential backoff, which
   await endAgain();
   assert.deepEqual(clock.delays.slice(8), [10, 20]);
 });
+
+test("a crash is reported, and a kill during the wait for the restart holds the process down", async () => {
+  const { supervisor, processes, clock } = setUp([specOf("node-1", null, { restart: "on-crash" })]);
+  await supervisor.start("node-1");
+  processes.end("node-1", { code: null, signal: "SIGSEGV" });
+  await supervisor.kill("node-1");
+  const { state, lastCrash } = supervisor.report("node-1");
+  assert.deepEqual([state, lastCrash?.signal, clock.waiting], ["killed", "SIGSEGV", 0]);
+});

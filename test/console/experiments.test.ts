@@ -113,6 +113,30 @@ test("a visitor changes a value, presses Run and sees the plots", needsBrowser, 
   await assertAccessible(page, "an experiment on a phone");
 });
 
+test("a visitor's own experiment has its own name, draft and report, and its plot fits a projector", needsBrowser, async (context) => {
+  const { url, view } = await startConsole(context, 'import os from "node:os"; os.setPriority = () => {};');
+  await using browser = await openBrowser();
+  const httpCredentials = { username: "user", password: "password" };
+  const page = await browser.newPage({ viewport: { width: 1280, height: 720 }, httpCredentials });
+  page.setDefaultTimeout(timeout);
+  await page.goto(`${url}/#experiments`);
+  await page.getByRole("button", { name: "New experiment" }).click();
+  await page.locator("#experiment-fields").getByLabel("Repeat").waitFor();
+  const file = page.getByLabel("The whole file");
+  const text = (await file.inputValue()).replace("my-experiment", "disks").replace("repeat: 2", "  load.kv: [5, 10]\nrepeat: 1");
+  await file.fill(text);
+  await page.reload();
+  await page.waitForSelector('#experiment-download[download="disks.yaml"]');
+  assert.equal(await file.inputValue(), text);
+  await page.click("#experiment-run");
+  const legend = await page.frameLocator("#experiment-report iframe").locator(".plot .legend").first().boundingBox();
+  const frame = await page.locator("#experiment-report iframe").boundingBox();
+  assert.ok(legend && frame && legend.y + legend.height <= Math.min(720, frame.y + frame.height), "the legend is on the screen");
+  assert.deepEqual([new URL(page.url()).hash, (await view()).reports.map(({ name }) => name)], ["#experiments/disks", ["disks"]]);
+  await page.getByRole("link", { name: "All questions" }).click();
+  assert.match(await page.getByRole("link", { name: /own experiment/ }).innerText(), /^disks\s+own experiment · has a report$/);
+});
+
 test("a visitor runs the capacity model, but cannot name a file", needsBrowser, async (context) => {
   const { url } = await startConsole(context, 'import os from "node:os"; os.setPriority = () => {};');
   const browser = await openBrowser();

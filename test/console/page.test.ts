@@ -5,6 +5,7 @@ import { test } from "node:test";
 import { DynamoDB } from "@aws-sdk/client-dynamodb";
 import { startCluster } from "@azimuth/cli/start-cluster.ts";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
+import { modelStatus } from "../../packages/operator/test/model-cluster.ts";
 import { assertAccessible } from "../../services/console/test/accessibility.ts";
 import { needsBrowser, openBrowser } from "../../services/console/test/browser.ts";
 
@@ -110,4 +111,25 @@ test("the console of a cluster with traffic", needsBrowser, async (context) => {
     await assertAccessible(page, "a process's dialog");
   });
   assert.deepEqual(errors, []);
+});
+
+test("at 1280 by 720 the whole timeline of six nodes is on the screen, and no labels collide", needsBrowser, async () => {
+  await using cluster = await startCluster();
+  await using browser = await openBrowser();
+  const page = await browser.newPage({ viewport: { width: 1280, height: 720 } });
+  const now = await (await fetch(`${cluster.console}/api/now`)).json() as object;
+  const status = await modelStatus({ broken: [["az-1", "az-2"]], at: Date.now() });
+  const outsideFaults = Array.from({ length: 9 }, (_, at) => ({
+    id: `${at}`, cause: "partition", processes: ["node-1"], sentence: "The link between az-1 and az-2 was cut (not injected)",
+    since: status.at - 19_000 * at - 9_000, ended: at === 0 ? null : status.at - 19_000 * at,
+  }));
+  await page.route("**/api/now", (route) => route.fulfill({ json: { ...now, status, outsideFaults } }));
+  await page.goto(cluster.console);
+  await page.waitForSelector(".zone.partly-cut-off");
+  const boxes = await page.locator("#timeline svg text").evaluateAll((labels) =>
+    labels.map((label) => ({ ...label.getBoundingClientRect().toJSON(), text: label.textContent })));
+  assert.ok(boxes.length > 10);
+  assert.deepEqual(boxes.filter(({ bottom }) => bottom > 720), []);
+  assert.deepEqual(boxes.filter((one, at) => boxes.slice(0, at).some((other) =>
+    one.left < other.right && other.left < one.right && one.top < other.bottom && other.top < one.bottom)), []);
 });

@@ -20,6 +20,8 @@ interface Scenario {
   readonly failsAt?: (ms: number) => boolean;
   /** Whether the application sends everything to the routers that are down, until they are back. */
   readonly isStuck?: boolean;
+  /** The period in which the endpoint is down too. */
+  readonly endpointDown?: readonly [from: number, to: number];
   readonly drill?: Partial<Drill>;
   readonly options?: DrillOptions;
 }
@@ -42,9 +44,10 @@ function requestOf(number: number, failsAt: (ms: number) => boolean): RequestRec
   return { ...record, number };
 }
 
-async function run({ down, from, to, failsAt = () => false, isStuck = false, drill, options }: Scenario) {
+async function run({ down, from, to, failsAt = () => false, isStuck = false, endpointDown, drill, options }: Scenario) {
   const clock = new ManualClock();
   const isDown = (name: string, ms: number): boolean => down.includes(name) && ms >= from && ms < to;
+  const [closed, opened] = endpointDown ?? [Infinity, Infinity];
   const deps: DrillDeps = {
     clock, random: createRealRandom(), runCommand: undefined, fetchJson: async () => ({ kind: "reply", status: 200, body: table }),
     service: { endpoint: "http://cluster", region: "us-east-1", credentials: { accessKeyId: "a", secretAccessKey: "b" } },
@@ -56,7 +59,11 @@ async function run({ down, from, to, failsAt = () => false, isStuck = false, dri
       const [zero, hasRestarted] = [clock.wallNow() - clock.now() + 3_600_000, clock.now() >= to];
       const fault = { id: "1", cause: "shutdown", processes: down, sentence: `${down.join()} was shut down (not injected)` } as const;
       const faults = [{ ...fault, since: zero + from, ended: hasRestarted ? zero + to : null, hasRestarted }];
-      return { now: zero + clock.now(), faults: clock.now() < from ? [] : faults };
+      const ofEndpoint = {
+        id: "2", cause: "endpoint", processes: [], sentence: "The endpoint stopped responding", hasRestarted: false,
+        since: zero + closed, ended: clock.now() < opened ? null : zero + opened,
+      } as const;
+      return { now: zero + clock.now(), faults: [...faults, ofEndpoint].filter(({ since }) => since <= zero + clock.now()) };
     },
     readRequests: async (after) => ["router-2", "router-1"].flatMap((router, parity) => {
       if (isDown(router, clock.now())) return [];
@@ -64,6 +71,7 @@ async function run({ down, from, to, failsAt = () => false, isStuck = false, dri
       const requests = Array.from({ length: Math.floor(clock.now() / 100) }, (_, at) => at + 1)
         .filter((number) => number % 2 === parity && number > (after[router] ?? 0) && (!isNew || number * 100 > to))
         .filter((number) => !isStuck || number * 100 < from || number * 100 > to)
+        .filter((number) => number * 100 < closed || number * 100 > opened)
         .map((number) => requestOf(number, failsAt));
       return [{ router, run: isNew ? "2" : "1", detail: "full", now: start + clock.now(), missed: 0, requests }];
     }),
@@ -135,4 +143,11 @@ test("a fault period whose calls were mostly unchecked gives no verdict", async 
   const { results, outcome, why } = await run({ down: ["router-2"], from: 3_000, to: 9_000 });
   assert.deepEqual([results, outcome], [["passed", "passed"], "none"]);
   assert.match(why ?? "", /^Untested: only \d of the \d\d calls during the faults were checked/);
+});
+
+test("a dead endpoint gets its own outage, and the calls that no router saw do not pass as successes", async () => {
+  const { faults, stats, results, text } = await run({ down: ["node-2"], from: 3_000, to: 6_000, endpointDown: [5_000, 15_000] });
+  assert.deepEqual(faults.map(({ outside }) => Math.round(outside!.outageMs / 1_000)), [0, 10]);
+  assert.deepEqual([faults[0]?.outside?.recoveryMs, Math.round(stats.outages[0]!.ms / 1_000), results[0]], [null, 10, "untested"]);
+  assert.match(text, /The endpoint stopped responding: outage of 10 s, in which no call reached a router/);
 });

@@ -59,3 +59,19 @@ export function mergeFaults(lists: readonly (readonly CurrentFault[])[]): readon
   }
   return [...merged.values()].toSorted((left, right) => left.since - right.since);
 }
+
+/** A fault with the start that an earlier poll gave it. */
+export interface PolledFault extends CurrentFault {
+  /** The start according to the last poll. */
+  readonly reportedSince: number;
+}
+
+/**
+ * Keeps the start that a fault had in the previous poll. Each agent has its own start for its part of a fault, so the
+ * merged start changes when a poll finds more or fewer parts, and the fault would look like a second one.
+ */
+export function withKnownStart(fault: CurrentFault, previous: readonly PolledFault[]): PolledFault {
+  const known = previous.find(({ id, reportedSince, processes }) =>
+    id === fault.id && (reportedSince === fault.since || processes.length !== fault.processes.length));
+  return { ...fault, since: known?.since ?? fault.since, reportedSince: fault.since };
+}

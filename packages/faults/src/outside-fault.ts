@@ -1,16 +1,23 @@
 // An outside fault is one that Azimuth did not inject: a deleted pod, a drained or powered-off machine, a real network
-// partition. The console detects them (services/console, host-watch.ts) and serves them at GET /api/outside-faults.
+// partition. The console detects them (services/console, outside/) and serves them at GET /api/outside-faults.
 
 /**
  * What the console has evidence for. "shutdown": the host agent reported an orderly shutdown. "no-response": neither
- * the process nor its agent responded. "restart": the agent was a new one from one poll to the next.
+ * the process nor its agent responded. "restart": the agent was a new one from one poll to the next. "crash": a signal
+ * that the agent did not send ended the process. "starved": a container used up a small CPU limit. "partition": running
+ * processes lost their connections. "endpoint": the load balancer did not respond, although a router did.
  */
-export type OutsideCause = "shutdown" | "no-response" | "restart";
+export type OutsideCause = "shutdown" | "no-response" | "restart" | "crash" | "starved" | "partition" | "endpoint";
+
+/** Returns whether the fault's processes are down while it lasts. */
+export function stopsProcesses({ cause }: Pick<OutsideFault, "cause">): boolean {
+  return cause !== "starved" && cause !== "partition";
+}
 
 export interface OutsideFault {
   readonly id: string;
   readonly cause: OutsideCause;
-  /** One process, or several of one zone that failed together. */
+  /** One process, or several of one zone that failed together. A fault of the endpoint has none. */
   readonly processes: readonly string[];
   /** The zone, if those are all of its processes. */
   readonly zone?: string;

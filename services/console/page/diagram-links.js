@@ -38,7 +38,9 @@ export function drawLinks(links, picture) {
   }
   const entry = clients.right <= routing.left ? sideBySide(clients, routing)
     : fromRouters(clients, routing, 0.5);
-  const entryState = hasService || routers.some(({ state }) => state === "running") ? "up" : "down";
+  const isEndpointUp = routers.some(({ state }) => state === "running") &&
+    !picture.outsideFaults.some(({ cause, ended }) => cause === "endpoint" && ended === null);
+  const entryState = hasService || isEndpointUp ? "up" : "down";
   patch(byId("links"), line({ ...entry, isFlowing: hasService ? hasUsers : isBusy }, entryState),
     ...placed.map((one) => line(one, one.link.state)));
   patch(byId("link-buttons"), ...placed.map(({ link, middle }) => linkButton(link, middle)));
@@ -87,8 +89,9 @@ function linkButton({ ends: [one, other], state, faults }, { x, y }) {
   const between = `link between ${one.name} and ${other.name}`;
   const name = state === "up" ? `Cut the ${between}` : faults.length > 0 ? `Heal the ${between}`
     : `The ${between} is ${state}`;
-  // A network fault of an instance has no other side.
-  const sides = one.name === routersName ? one.members.map((router) => router.name)
+  // A network fault of an instance has no other side, and a zone cannot be cut off from its own router.
+  const routers = one.members.filter(({ zone }) => zone !== other.name);
+  const sides = one.name === routersName ? routers.map((router) => router.name)
     : [one.name === balancerName ? undefined : one.name];
   const press = async () => {
     if (state === "up") for (const from of sides) await act("faults", { kind: "cut", target: other.name, from }, name);

@@ -27,7 +27,7 @@ export function drawDiagram(picture) {
   byId("routing").hidden = picture.hasService && picture.routers.every(({ zone }) => zone !== null);
   patch(byId("clients-title"), picture.hasService ? "DynamoDB calls" : "Clients");
   patch(byId("routers"), ...routerBoxes(picture));
-  patch(byId("zones"), ...picture.zones.map((zone) => zoneBox(zone, zoneState(zone, links), picture)));
+  patch(byId("zones"), ...picture.zones.map((zone) => zoneBox(zone, zoneState(zone), picture)));
   patch(byId("processes"), ...picture.others.map((one) => processBox(one, picture)));
   byId("others").hidden = picture.others.length === 0;
   byId("heal-all").classList.toggle("solid", picture.faults.length > 0);
@@ -80,7 +80,8 @@ function zoneBox({ name, accent, members, routers, instances, cutOffFrom, catchU
   const isDead = state === "down" || (!possible.has("kill") && possible.has("restart"));
   const power = state === "paused" ? "resume" : isDead ? "restart" : "kill";
   // A partition of the real network cannot be healed from here.
-  const isInjected = members.some(({ isCut }) => isCut) || picture.faults.some(({ fault }) => fault.kind === "cut");
+  const isReal = picture.outsideFaults.some(({ cause, ended, processes }) =>
+    cause === "partition" && ended === null && members.some((node) => processes.includes(node.name)));
   const kind = `zone ${state.replaceAll(" ", "-")} is-${markOf(state).severity}`;
   return element("article", { key: name, class: kind, accent, "aria-label": `Zone ${name}` },
     element("div", { class: "zone-head" }, element("h3", {}, icon("zone"), withoutRegion(name)),
@@ -100,7 +101,7 @@ function zoneBox({ name, accent, members, routers, instances, cutOffFrom, catchU
     catchUp === null ? null : element("p", { key: "catch-up", class: "note warn" }, `Catching up: ${catchUp.current} ` +
       `of ${catchUp.replicas} replicas are current; log entries behind: ${catchUp.entries}`),
     cutOffFrom.length === 0 ? null : element("p", { class: "problem" },
-      `Cut off from ${cutOffFrom.join(", ")}${isInjected ? "" : " by a real network partition"}`));
+      `Cut off from ${cutOffFrom.join(", ")}${isReal ? " by a real network partition" : ""}`));
 }
 
 /**
@@ -114,11 +115,13 @@ function instanceBox({ name, state, isRemoved }) {
 }
 
 /** @param {any} one a ProcessView, NodeView or RouterView @param {Picture} picture */
-function processBox(one, { zones, faults, partitionCount }) {
-  const state = processState(one, zones);
+function processBox(one, { faults, outsideFaults, partitionCount }) {
+  const state = processState(one);
   const isNode = one.leading !== undefined;
   const own = ownFaults(faults, one.name);
-  const severity = state === "running" && own.length > 0 ? "warn" : markOf(state).severity;
+  const isStarved = outsideFaults.some(({ cause, ended, processes }) =>
+    cause === "starved" && ended === null && processes.includes(one.name));
+  const severity = state === "running" && (own.length > 0 || isStarved) ? "warn" : markOf(state).severity;
   const isUnexpected = one.problem !== null && !one.isStarting && !["killed", "paused", "stopped"].includes(one.state);
   // The state "unreachable" needs no further lines, which would push the traffic chart off a small screen.
   const hasNote = isUnexpected && state !== "unreachable";
@@ -133,6 +136,7 @@ function processBox(one, { zones, faults, partitionCount }) {
     isNode && (state === "running" || one.leading > 0) ? leaders(one.leading, partitionCount) : null,
     ...own.map(({ id, fault, sentence }) => element("span", { key: id, class: "note warn", title: sentence },
       icon("fault"), fault.kind === "answers" ? "faulty responses" : fault.kind.replaceAll("-", " "))),
+    isStarved ? element("span", { key: "starved", class: "note warn" }, icon("fault"), "starved of CPU") : null,
     hasNote ? element("span", { key: "problem", class: "note bad" }, one.problem) : null);
 }
 

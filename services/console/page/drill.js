@@ -26,7 +26,8 @@ export function drillPart({ drill, faults, seenFaults, outsideFaults, at, isImpa
   // A pass says nothing about a cluster that has failed since. The Drills page still has it.
   const isOutdated = isImpaired || [...seenFaults, ...outsideFaults].some(({ since }) => since > (drill?.until ?? at));
   if (drill === null || (drill.outcome === "passed" && isOutdated)) return [startForm(offer, "#drill")];
-  if (drill.outcome === null) return [running(drill, at, { isBroken: faults.length > 0 })];
+  const isBroken = faults.length > 0 || outsideFaults.some(({ ended }) => ended === null);
+  if (drill.outcome === null) return [running(drill, at, { isBroken })];
   const { tone, words } = outcomes[drill.outcome];
   return [
     element("div", { key: "verdict", class: `verdict ${tone}`, role: "status" },

@@ -8,25 +8,29 @@ import { post } from "./server.js";
 /** The longest value and label that fit into half a row. */
 const narrowLengthMax = { value: 12, label: 19 };
 let latestRequest = 0;
+/** The name and the question in the file; empty until the console has read them. */
+export const heading = { name: "", question: "" };
 
 /** @returns {string} */
 export function editedText() {
   return byId("experiment-text").value;
 }
 
-export function editText(/** @type {string} */ text) {
+export async function editText(/** @type {string} */ text) {
   byId("experiment-text").value = text;
-  void deriveInputs();
+  Object.assign(heading, { name: "", question: "" });
+  await deriveInputs();
 }
 
 export async function deriveInputs() {
   const [text, box, request] = [editedText(), byId("experiment-fields"), ++latestRequest];
   // The present inputs would restore the text from which they were derived.
   for (const input of box.querySelectorAll("input")) input.readOnly = true;
-  const content = await post("experiments/form", { text }).then(
-    ({ fields }) => (fields.length > 0 ? fieldsets(text, fields) : [note("The file has no readable values.")]),
-    (error) => [note(error.message)]);
-  if (request === latestRequest) box.replaceChildren(...content);
+  const { name = "", question = "", fields = [], problem = "The file has no readable values." } =
+    await post("experiments/form", { text }).catch((error) => ({ problem: error.message }));
+  if (request !== latestRequest) return;
+  Object.assign(heading, { name, question });
+  box.replaceChildren(...(fields.length > 0 ? fieldsets(text, fields) : [note(problem)]));
 }
 
 /** @param {string} text @param {FormField[]} fields */

@@ -1,12 +1,13 @@
-// The Experiments page: the questions of the built-in experiments, and for the open one its inputs, its progress and
+// The Experiments page: the built-in experiments and the users' own, and for the open one its inputs, its progress and
 // its report. The console runs the experiment, so it continues while the page is closed.
 import { byId, element, patch } from "./dom.js";
-import { deriveInputs, editedText, editText } from "./experiment-editor.js";
+import { draftByName, newExperiment, saveDraft } from "./experiment-drafts.js";
+import { deriveInputs, editedText, editText, heading } from "./experiment-editor.js";
 import { currentRoute, linkTo } from "./route.js";
 import { get, post } from "./server.js";
 
 /** @typedef {import("../src/experiments/experiment-manager.ts").ExperimentsView} View */
-/** @typedef {{ name: string, question: string, text: string }} Experiment */
+/** @typedef {{ name: string, question: string, text: string, isOwn?: boolean }} Experiment */
 
 const downloads = { csv: "CSV", "series.csv": "Time series", json: "JSON" };
 
@@ -17,8 +18,6 @@ const state = {
   view: { running: undefined, failed: undefined, reports: [] },
   /** The experiment whose file is in the editor. @type {Experiment | undefined} */
   open: undefined,
-  /** The edited files of the others. @type {Map<string, string>} */
-  draftByName: new Map(),
   /** The error of the last press of a button. */
   error: "",
   /** The number of responses to buttons. A poll that began before the last one is outdated. */
@@ -41,44 +40,54 @@ export async function showExperiments() {
 function draw() {
   const { page, name } = currentRoute();
   if (page !== "experiments") return;
-  const chosen = state.experiments.find((each) => each.name === name);
+  const all = [...ownExperiments(), ...state.experiments];
+  const chosen = all.find((each) => each.name === name);
   byId("experiment-list").hidden = chosen !== undefined;
   byId("experiment").hidden = chosen === undefined;
-  if (chosen === undefined) return patch(byId("experiment-questions"), ...state.experiments.map(questionItem));
-  if (chosen !== state.open) open(chosen);
+  if (chosen === undefined) return patch(byId("experiment-questions"), ...all.map(questionItem));
+  if (chosen.name !== state.open?.name) open(chosen);
   drawControls(chosen);
   drawReport(chosen);
 }
 
-function questionItem(/** @type {Experiment} */ { name, question }) {
+/** Returns the experiments that have a draft, a run or a report, and are not built in. @returns {Experiment[]} */
+function ownExperiments() {
+  const { running, reports } = state.view;
+  const textByName = new Map(draftByName);
+  for (const { name, text } of running === undefined ? reports : [...reports, running]) textByName.set(name, text);
+  for (const { name } of state.experiments) textByName.delete(name);
+  return [...textByName].map(([name, text]) => ({ name, text, question: name, isOwn: true }));
+}
+
+function questionItem(/** @type {Experiment} */ { name, question, isOwn }) {
   const { running, reports } = state.view;
   const hasReport = reports.some((report) => report.name === name);
   const mark = running?.name === name ? " · running" : hasReport ? " · has a report" : "";
   return element("li", { key: name }, element("a", { class: "card", href: linkTo("experiments", name) },
-    element("b", {}, question), " ", element("span", { class: "quiet" }, name + mark)));
+    element("b", {}, question), " ", element("span", { class: "quiet" }, (isOwn ? "own experiment" : name) + mark)));
 }
 
 function open(/** @type {Experiment} */ experiment) {
   const { running, reports } = state.view;
-  if (state.open !== undefined) state.draftByName.set(state.open.name, editedText());
   state.open = experiment;
   state.error = "";
   const latest = [running, ...reports].find((each) => each?.name === experiment.name) ?? experiment;
-  editText(state.draftByName.get(experiment.name) ?? latest.text);
+  void editText(draftByName.get(experiment.name) ?? latest.text).then(draw);
   scrollTo(0, 0);
 }
 
-function drawControls(/** @type {Experiment} */ { name, question }) {
+function drawControls(/** @type {Experiment} */ { name, question, isOwn }) {
   const { running, failed } = state.view;
   const [run, stop] = [byId("experiment-run"), byId("experiment-stop")];
   const [enabled, disabled] = running === undefined ? [run, stop] : [stop, run];
   enabled.disabled = false;
   if (document.activeElement === disabled) enabled.focus({ preventScroll: true });
   disabled.disabled = true;
-  patch(byId("experiment-question"), question);
+  patch(byId("experiment-question"), heading.question || heading.name || question);
+  patch(byId("experiment-reset"), isOwn ? "Discard draft" : "Reset values");
   patch(byId("experiment-progress"), ...(running === undefined ? [] : progressOf(running)));
   patch(byId("experiment-error"), state.error || (failed?.text === editedText() ? failed.error : null));
-  byId("experiment-download").download = `${name}.yaml`;
+  byId("experiment-download").download = `${heading.name || name}.yaml`;
   byId("experiment-download").href = `data:application/yaml,${encodeURIComponent(editedText().toWellFormed())}`;
 }
 
@@ -92,7 +101,7 @@ function progressOf(/** @type {View["running"]} */ { name, finished, planned }) 
 
 function drawReport(/** @type {Experiment} */ { name }) {
   const { running, reports } = state.view;
-  const report = reports.find((each) => each.name === name);
+  const report = reports.find((each) => each.name === (heading.name || name));
   if (report === undefined) {
     const hint = running?.name === name ? "The plots appear here when all runs have finished, or when you press Stop."
       : "Change a value if you like, and press Run. The plots appear here.";
@@ -105,7 +114,7 @@ function drawReport(/** @type {Experiment} */ { name }) {
       element("h2", { class: !isCurrent && "warn" }, isCurrent ? "Report" : "Report of the previous values"),
       element("a", { href: `${path}.html`, target: "_blank" }, "Open in a new tab"),
       ...Object.entries(downloads).map(([extension, label]) =>
-        element("a", { href: `${path}.${extension}`, download: `${name}.${extension}` }, label))),
+        element("a", { href: `${path}.${extension}`, download: `${report.name}.${extension}` }, label))),
     // Each report gets a new frame, because a change of its address would add to the browser's history.
     element("iframe", { key: path, src: `${path}.html`, title: "Report of the experiment" }));
 }
@@ -122,16 +131,42 @@ async function send(path, body) {
   draw();
 }
 
+/** Runs the open file. One with another name becomes an experiment of its own, and takes the draft with it. */
+async function runOpen() {
+  const [{ name }, text] = [state.open, editedText()];
+  await send("experiments", { name, text });
+  const started = state.view.running;
+  if (state.error !== "" || started === undefined || started.name === name) return;
+  saveDraft(name, undefined);
+  saveDraft(started.name, text);
+  location.hash = linkTo("experiments", started.name);
+}
+
+function reset() {
+  const { name, text, isOwn } = state.open;
+  saveDraft(name, isOwn ? undefined : text);
+  state.open = undefined;
+  draw();
+}
+
+function create() {
+  const taken = ownExperiments().map(({ name }) => name);
+  let name = "my-experiment";
+  for (let number = 2; taken.includes(name); number++) name = `my-experiment-${number}`;
+  saveDraft(name, newExperiment(name));
+  location.hash = linkTo("experiments", name);
+}
+
 byId("experiment-form").addEventListener("submit", (event) => {
   event.preventDefault();
   scrollTo(0, 0);
-  void send("experiments", { name: state.open.name, text: editedText() });
+  void runOpen();
 });
+byId("experiment-new").addEventListener("click", create);
 byId("experiment-stop").addEventListener("click", () => send("experiments/stop", {}));
-byId("experiment-reset").addEventListener("click", () => {
-  editText(state.open.text);
-  state.error = "";
+byId("experiment-reset").addEventListener("click", reset);
+byId("experiment-text").addEventListener("input", () => deriveInputs().then(draw));
+byId("experiment").addEventListener("input", () => {
+  saveDraft(state.open.name, editedText());
   draw();
 });
-byId("experiment-text").addEventListener("input", deriveInputs);
-byId("experiment").addEventListener("input", draw);

@@ -11,6 +11,7 @@ import { serviceDrillPart } from "./service-drill.js";
 import { openTarget, updateTarget } from "./target-dialog.js";
 import { Timeline } from "./timeline.js";
 
+const lowScreen = matchMedia("(min-width: 64.01rem) and (max-height: 50rem)");
 const timeline = new Timeline("timeline", (period) => (location.hash = linkTo("requests", "", period)));
 
 /**
@@ -31,10 +32,13 @@ export function drawOverview(picture, { offer, faultKinds }) {
   timeline.draw(picture);
 }
 
-/** With a service, the controls move beside the diagram, so that the timeline stays on the screen. */
+/** With a service or on a low screen, the controls move beside the diagram, so that the timeline stays visible. */
 function arrange(/** @type {boolean} */ hasService) {
-  if (byId("overview-page").classList.contains("has-service") === hasService) return;
+  const isLow = !hasService && lowScreen.matches;
   byId("overview-page").classList.toggle("has-service", hasService);
-  byId(hasService ? "happened" : "traffic").prepend(byId("drill"));
-  byId(hasService ? "faults-head" : "front").append(byId("fault-buttons"));
+  byId("overview-page").classList.toggle("is-low", isLow);
+  const isBeside = hasService || isLow;
+  if (byId("happened").contains(byId("drill")) === isBeside) return;
+  byId(isBeside ? "happened" : "traffic").prepend(byId("drill"));
+  byId(isBeside ? "faults-head" : "front").append(byId("fault-buttons"));
 }

@@ -2,15 +2,13 @@
 // that header, zones, ring and partitions cannot contradict each other. Nothing here changes the page.
 import { zoneColour } from "./marks.js";
 import { replicationOf } from "./replication.js";
-import { plural } from "./words.js";
+import { summaryOf, summaryOfRegions, withAvailability, withUsers } from "./summary.js";
 
 /** @typedef {import("../src/cluster-watch.ts").ClusterNow} ClusterNow */
 /** @typedef {import("@azimuth/operator/cluster-status.ts").ClusterStatus} ClusterStatus */
 /** @typedef {import("@azimuth/operator/cluster-status.ts").PartitionView} PartitionView */
-/** @typedef {import("@azimuth/operator/cluster-status.ts").NodeView} NodeView */
 /** @typedef {ReturnType<typeof pictureOf>} Picture */
 /** @typedef {ReturnType<typeof regionPictureOf>} RegionPicture */
-/** @typedef {"good" | "warn" | "bad"} Severity */
 /** @typedef {PartitionView & { index: string | null, accent: string, isUnderReplicated?: boolean }} ShownPartition */
 /**
  * A table with its partitions and those of its global indexes. `items` and `bytes` are the table's own. A system
@@ -39,25 +37,13 @@ export function pictureOf(now, earlier) {
     return { ...region, picture, members: [...picture.zones.flatMap(({ members }) => members), ...picture.routers] };
   });
   const first = regions[0]?.picture ?? regionPictureOf(now, earlier);
-  const summary = regions.length === 0 ? first.summary : summaryOfRegions(regions, status.links);
-  const isImpaired = first.isImpaired || regions.some(({ picture }) => picture.isImpaired);
+  const ofCluster = regions.length === 0 ? first.summary : summaryOfRegions(regions, status.links);
+  const hasFaults = now.faults.length > 0 || now.outsideFaults.some(({ ended }) => ended === null);
+  const summary = withUsers(withAvailability(ofCluster, status.availability, hasFaults), first.failedUsers);
+  const isImpaired = hasFaults || first.isImpaired || regions.some(({ picture }) => picture.isImpaired);
   return {
     ...first, endpoint: status.endpoint, summary, isImpaired, regions, links: status.links ?? [], runner,
   };
-}
-
-/**
- * @param {readonly { name: string, state: string, picture: RegionPicture }[]} regions
- * @param {NonNullable<ClusterStatus["links"]>} links
- * @returns {{ text: string, severity: Severity }}
- */
-function summaryOfRegions(regions, links) {
-  const failing = regions.filter(({ state }) => state !== "up").map(({ name, state }) => `${name} is ${state}`);
-  const faulty = links.filter(({ state }) => state === "cut" || state === "impaired").length;
-  const up = `${regions.length - failing.length} of ${regions.length} regions are up`;
-  const parts = [up, ...failing, ...(faulty === 0 ? [] : [`faults affect ${plural(faulty, "link")}`])];
-  const isBad = regions.some(({ picture }) => picture.summary.severity === "bad");
-  return { text: `${parts.join("; ")}.`, severity: isBad ? "bad" : parts.length > 1 ? "warn" : "good" };
 }
 
 /** @param {ClusterNow} now @param {Pick<ClusterStatus, "partitions">} [earlier] */
@@ -70,7 +56,8 @@ function regionPictureOf(
   const accentOf = (node) => accentByNode.get(node) ?? noAccent;
   const { partitions: assessed, underReplicated, catchUpOf } = replicationOf(status, earlier);
   const tables = tablesOf(assessed, accentOf);
-  const gone = outsideFaults.filter(({ ended }) => ended === null).flatMap(({ processes }) => processes);
+  const gone = outsideFaults.filter(({ ended, cause }) => ended === null && !["partition", "starved"].includes(cause))
+    .flatMap(({ processes }) => processes);
   const nodes = status.nodes.map((one) => withSilence(one, status.at, gone));
   const routers = status.routers.map((one) => withSilence(one, status.at, gone));
   const others = status.others.map((one) => withSilence(one, status.at, gone));
@@ -87,7 +74,8 @@ function regionPictureOf(
     at: status.at,
     cluster: status.cluster,
     endpoint: status.endpoint,
-    summary: withUsers(summaryOf({ ...status, nodes }, underReplicated), failedUsers),
+    summary: summaryOf({ ...status, nodes }, underReplicated),
+    failedUsers,
     /** Whether a fault is active, a process is not running, a zone is cut off, or users fail. */
     isImpaired: faults.length + failedUsers > 0 || instances.some(({ state }) => state !== "running") ||
       [...nodes, ...routers].some(({ state }) => state !== "running") ||
@@ -129,44 +117,9 @@ function regionPictureOf(
 function withSilence(one, at, gone) {
   const isYoung = one.since !== null && at - one.since < startMsMax;
   const isRefused = one.problem === "ECONNREFUSED";
-  const isLate = (one.state === "silent" || one.state === "unreachable") && !isRefused && !gone.includes(one.name);
+  const isGone = isRefused || (gone.includes(one.name) && !("isReachedByRouters" in one));
+  const isLate = (one.state === "silent" || one.state === "unreachable") && !isGone;
   return { ...one, isLate, isStarting: one.state === "silent" && isRefused && isYoung };
-}
-
-/**
- * Returns a one-sentence summary of the cluster and its severity.
- * @param {Omit<ClusterStatus, "nodes"> & { nodes: readonly (NodeView & { isLate: boolean })[] }} status
- * @param {number} underReplicated the number of partitions that lack a current replica
- * @returns {{ text: string, severity: Severity }}
- */
-function summaryOf({ nodes, zones, routers, partitions }, underReplicated) {
-  const down = nodes.filter((node) => node.state !== "running");
-  const cut = zones.filter((zone) => zone.state === "cut off").map((zone) => zone.name);
-  const apart = cut.length === 0 ? "" : `, ${cut.join(" and ")} ${cut.length === 1 ? "is" : "are"} cut off`;
-  const running = `${nodes.length - down.length} of ${nodes.length} nodes are running${apart}`;
-  const leaderless = partitions.filter((partition) => partition.leader === null).length;
-  const { length } = partitions;
-  if (!routers.some((router) => router.state === "running")) {
-    return { text: `${running}; no router is, so all requests fail.`, severity: "bad" };
-  }
-  if (down.length > 0 && down.every(({ isLate }) => isLate)) {
-    return { text: `${running}; ${down.length} did not respond in time.`, severity: "warn" };
-  }
-  if (length === 0) return { text: `${running}; no partition is known yet.`, severity: "warn" };
-  if (leaderless > 0) {
-    return { text: `${running}; ${leaderless} of ${plural(length, "partition")} have no leader.`, severity: "bad" };
-  }
-  const all = length === 1 ? "the one partition has" : `all ${length} partitions have`;
-  const lacking = underReplicated === 0 ? ""
-    : `, and ${underReplicated} ${underReplicated === 1 ? "is" : "are"} under-replicated`;
-  const severity = down.length + cut.length + underReplicated > 0 ? "warn" : "good";
-  return { text: `${running}; ${all} a leader${lacking}.`, severity };
-}
-
-/** @param {{ text: string, severity: Severity }} summary @param {number} failed @returns {typeof summary} */
-function withUsers(summary, failed) {
-  return failed === 0 ? summary
-    : { text: `${plural(failed, "request")} of users just failed. ${summary.text}`, severity: "bad" };
 }
 
 /**

@@ -8,10 +8,11 @@
 
 /**
  * `catchUpOf` returns null for a zone whose replicas are all current. `entries` is the sum of what they lack.
- * @param {Pick<ClusterStatus, "zones" | "partitions">} status
+ * @param {Pick<ClusterStatus, "zones" | "nodes" | "partitions">} status
  * @param {Pick<ClusterStatus, "partitions">} [earlier] the status of the previous poll
  */
-export function replicationOf({ zones, partitions }, earlier) {
+export function replicationOf({ zones, nodes: all, partitions }, earlier) {
+  const hasUnseenNode = all.some(({ isReachedByRouters }) => isReachedByRouters);
   const commits = new Map(earlier?.partitions.map(({ group, commit }) => [group, commit]));
   const cutOff = zones.filter(({ state }) => state === "cut off").flatMap(({ nodes }) => nodes);
   /** Adds what two polls show to the status's own findings. @returns {ImpairedReplica[]} */
@@ -25,7 +26,9 @@ export function replicationOf({ zones, partitions }, earlier) {
   const assessed = partitions.map((partition) => {
     const impaired = impairedOf(partition);
     const current = partition.replicas.filter(({ node }) => !impaired.some((one) => one.node === node));
-    return { ...partition, impaired, isUnderReplicated: current.length < partition.voters };
+    // A node that responds only to the routers reports no replica, and has not lost any.
+    const isUnknown = hasUnseenNode && impaired.length === 0;
+    return { ...partition, impaired, isUnderReplicated: current.length < partition.voters && !isUnknown };
   });
   return {
     partitions: assessed,
@@ -34,7 +37,7 @@ export function replicationOf({ zones, partitions }, earlier) {
     catchUpOf(nodes) {
       const own = assessed.flatMap(({ commit, replicas, impaired }) =>
         replicas.filter(({ node }) => nodes.includes(node) && !cutOff.includes(node)).map(({ node, applied }) =>
-          ({ entries: impaired.some((one) => one.node === node) ? commit - applied : 0 })));
+          ({ entries: impaired.some((one) => one.node === node && one.state !== "cut off") ? commit - applied : 0 })));
       const entries = own.reduce((sum, replica) => sum + replica.entries, 0);
       const current = own.filter((replica) => replica.entries === 0).length;
       return entries === 0 ? null : { current, replicas: own.length, entries };

@@ -4,7 +4,7 @@ import { act } from "./actions.js";
 import { byId, element, patch } from "./dom.js";
 import { faultForm } from "./faults.js";
 import { stateLabel } from "./icon.js";
-import { linksOf, processState, zoneState } from "./topology.js";
+import { processState, zoneState } from "./topology.js";
 import { ageText, bytesText } from "./words.js";
 
 /** @typedef {import("./picture.js").Picture} Picture */
@@ -73,7 +73,7 @@ function draw() {
     .find(({ name }) => name === target);
   const members = region?.members ?? zone?.members ?? (process === undefined ? [] : [process]);
   const shown = region?.state ??
-    (zone === undefined ? process && processState(process, local.zones) : zoneState(zone, linksOf(local)));
+    (zone === undefined ? process && processState(process) : zoneState(zone));
   const hasRegions = region !== undefined || (target === "" && picture.regions.length > 0);
   const kinds = state.kinds.filter(({ category }) => hasRegions || category !== "Replication").filter(({ eligible }) =>
     members.length === 0 || eligible === "any" || members.some(({ kind }) => eligible.some((one) => one === kind)));

@@ -24,7 +24,9 @@ export function linksOf({ zones, routers, faults }) {
 /** @param {Side} one @param {Side} other @param {Picture["faults"]} active @returns {Link} */
 function linkOf(one, other, active) {
   const running = (/** @type {Side} */ side) => side.members.filter(({ state }) => state === "running");
-  const pairs = running(one).flatMap((left) => running(other).map((right) => {
+  // The balancer sends nothing to a router that is not ready, so its links carry no request.
+  const ready = running(one).filter((member) => !("isReady" in member) || member.isReady);
+  const pairs = (ready.length > 0 ? ready : running(one)).flatMap((left) => running(other).map((right) => {
     const faults = active.filter((fault) => affects(fault, left, right) || affects(fault, right, left));
     const isReported = left.cutOffFrom.some((place) => isAt(right, place))
       || right.cutOffFrom.some((place) => isAt(left, place));
@@ -54,32 +56,28 @@ function isAt({ name, zone }, place) {
 }
 
 /**
- * Returns the state to show for a zone. It is more specific than the status: a zone that still reaches some of the
- * cluster is "partly cut off", and one whose nodes are all paused or starting says so. The state of a zone whose
+ * Returns the state to show for a zone. It is more specific than the status: a zone that still reaches another
+ * zone is "partly cut off", and one whose nodes are all paused or starting says so. The state of a zone whose
  * nodes are only late with their response is "unknown".
- * @param {Picture["zones"][number]} zone @param {readonly Link[]} links
+ * @param {Picture["zones"][number]} zone
  */
-export function zoneState({ name, state, members }, links) {
+export function zoneState({ state, members, cutOffFrom }) {
   if (state === "down") {
     if (members.every((node) => node.state === "paused")) return "paused";
     if (members.some((node) => node.isLate)) return "unknown";
     return members.some((node) => node.isStarting) ? "starting" : "down";
   }
-  const own = links.filter((link) => link.state !== "down" && link.ends.some((end) => end.name === name));
-  const isPartial = state === "cut off" && own.some((link) => link.state !== "cut");
-  return isPartial ? "partly cut off" : state;
+  return state === "degraded" && cutOffFrom.length > 0 ? "partly cut off" : state;
 }
 
 /**
  * Returns the state to show for a process. One that still reaches another zone is "partly cut off".
- * @param {Process & { isDraining?: boolean, degraded?: object }} one @param {Picture["zones"]} zones
+ * @param {Process & { isDraining?: boolean, degraded?: object }} one
  */
-export function processState({ state, zone, cutOffFrom, isDraining, degraded, isStarting, isLate }, zones) {
+export function processState({ state, cutOffFrom, isPartlyCutOff, isDraining, degraded, isStarting, isLate }) {
   if (state !== "running") return isStarting ? "starting" : isLate ? "unknown" : state;
   if (cutOffFrom.length === 0) return isDraining === true ? "draining" : degraded ? "degraded" : state;
-  const isPartial = zones.some((other) =>
-    other.name !== zone && other.state !== "down" && !cutOffFrom.includes(other.name));
-  return isPartial ? "partly cut off" : "cut off";
+  return isPartlyCutOff ? "partly cut off" : "cut off";
 }
 
 /** Returns the faults of a process that neither its state nor a link shows, such as a slow disk. */

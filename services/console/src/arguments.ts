@@ -3,11 +3,13 @@
 //   --agents 127.0.0.1:7300,…        members and routers are given by their --http addresses
 //   --plan data/cluster.json         a local cluster's plan: its nodes, which can change, replace the members
 //   --endpoint-port 8000             where the routers listen for clients, if they advertise another port
+//   --balancer http://balancer:8000  the endpoint of all routers, which the console uses and checks
+//   --history /data/history          a folder in which the timeline and the reports outlive the process
 //   --http-names db-console.default.svc,…   the host names with dots that it serves, and that its certificate has
 //   --region-endpoints us-east-1=http://127.0.0.1:8001,…   with several regions: each one's own endpoint
 //   --further-members us-west-2/node-1=us-west-2/az-1=…    and the nodes of those after the first
 // Nothing is opened here, so code that writes such a command line can check it with this parser.
-import { maybeNumber, parseFlags, parseListen } from "@azimuth/foundation/flags.ts";
+import { FlagError, maybeNumber, parseFlags, parseListen } from "@azimuth/foundation/flags.ts";
 import type { LogLevel } from "@azimuth/foundation/logging/winston-logger.ts";
 import { loginFlags, loginIn, type LoginOptions } from "@azimuth/foundation/tls/real-login.ts";
 import {
@@ -26,6 +28,8 @@ export interface ConsoleArguments {
   readonly sources: Omit<Sources, "timeoutMs">;
   readonly plan: string | undefined;
   readonly endpointPort: number | undefined;
+  readonly balancer: string | undefined;
+  readonly history: string | undefined;
   readonly httpNames: readonly string[];
   readonly login: LoginOptions;
   readonly tls: PortTls;
@@ -39,6 +43,8 @@ export const consoleFlags = {
   routers: { kind: "text" },
   agents: { kind: "text" },
   "endpoint-port": { kind: "text" },
+  balancer: { kind: "text" },
+  history: { kind: "text" },
   "http-names": { kind: "text" },
   "region-endpoints": { kind: "text" },
   "further-members": { kind: "text" },
@@ -64,7 +70,14 @@ export function parseConsoleArguments(
   return {
     listen, sources, plan: plan === "" ? undefined : plan,
     endpointPort: maybeNumber("endpoint-port", flags["endpoint-port"], 1, 65_535),
+    balancer: originIn(flags.balancer), history: flags.history === "" ? undefined : flags.history,
     httpNames: namesIn(flags["http-names"]), logLevel: logLevelIn(flags["log-level"]),
     login: loginIn(flags), tls: portTlsIn(flags), certificate: certificateIn(flags),
   };
+}
+
+function originIn(text: string): string | undefined {
+  if (text === "") return undefined;
+  if (/^https?:\/\//.test(text) && URL.canParse(text)) return new URL(text).origin;
+  throw new FlagError(`--balancer: "${text}" is not a URL such as http://balancer:8000`);
 }

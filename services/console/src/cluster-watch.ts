@@ -3,23 +3,29 @@
 // cannot contradict each other.
 //
 // While no page is open, a background poll reads the faults, the events and the request records, which is cheap. It
-// collects the status of all processes only during a fault, and otherwise rarely.
+// collects the status of all processes only during a fault, and otherwise rarely, unless a real network connects them.
 import type { CurrentFault } from "@azimuth/faults/fault.ts";
 import { describeFault } from "@azimuth/faults/fault-names.ts";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
+import { assessAvailability } from "@azimuth/operator/availability/assess-availability.ts";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import { collectBriefRequests, requestsMax } from "@azimuth/operator/collect-requests.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";
 import type { OutsideFault } from "@azimuth/faults/outside-fault.ts";
 import type { FaultSources } from "@azimuth/operator/send-fault.ts";
 import type { LiveFault, UserSecond } from "@azimuth/drills/run/service/live-report.ts";
+import { ClusterLogger } from "./health/cluster-logger.ts";
 import type { Runner } from "./drill-orders.ts";
 import type { DrillView } from "./drill-view.ts";
 import { EventLog, type EventList, type LoggedEvent, type SeenFault } from "./event-log.ts";
 import { EventReader } from "./event-reader.ts";
 import { FaultHistoryReader, type FaultChanges } from "./fault-history.ts";
+import type { HostWatch } from "./host-watch.ts";
+import type { EndpointWatch } from "./outside/endpoint-watch.ts";
+import { PartitionWatch } from "./outside/partition-watch.ts";
 import { ServiceFaults, ServiceWatch, type ServiceNow } from "./service-watch.ts";
+import { StalledPartitions } from "./health/stalled-partitions.ts";
 import { secondsKept, TrafficLine, type TrafficSecond } from "./traffic-line.ts";
 
 export interface ClusterNow {
@@ -72,7 +78,9 @@ export interface WatchDeps {
   readonly status: () => Promise<ClusterStatus>;
   readonly drill: () => DrillView | null;
   readonly runner: () => Runner | undefined;
-  readonly outsideFaults: () => readonly OutsideFault[];
+  readonly hosts: Pick<HostWatch, "faults" | "log" | "hasSeparateHosts">;
+  /** Absent if the routers have no load balancer. */
+  readonly endpoint: Pick<EndpointWatch, "health"> | undefined;
 }
 
 /** The intervals of the background poll. Under high load a router's log holds only about a second of requests. */
@@ -81,6 +89,8 @@ const backgroundPollMs = { idle: 2_000, active: 1_000, loaded: 250 } as const;
 const loadedRequestsMin = 1_000;
 /** The greatest age of the status without a fault. */
 const statusAgeMsMax = { idle: 30_000, active: 5_000 } as const;
+/** Only the status shows a real network partition. Its cost grows with the partitions, and so does its interval. */
+const networkStatusAgeMs = { min: 1_500, perPartition: 10 } as const;
 /** The number of record requests to each router in one poll. The next poll fetches the rest. */
 const roundsMax = 3;
 const eventsShown = 200;
@@ -88,10 +98,14 @@ const eventsShown = 200;
 export class ClusterWatch {
   readonly #deps: WatchDeps;
   readonly #sources: FaultSources;
-  readonly #traffic = new TrafficLine();
+  readonly traffic = new TrafficLine();
   readonly #faults: FaultHistoryReader;
-  readonly #eventReader: EventReader;
+  readonly eventReader: EventReader;
   readonly #startedAt: number;
+  readonly #network: PartitionWatch;
+  readonly #stalled = new StalledPartitions();
+  #logger: ClusterLogger | undefined;
+  #partitionCount = 0;
   readonly log = new EventLog();
   readonly service: ServiceWatch;
   readonly serviceFaults: ServiceFaults;
@@ -114,7 +128,8 @@ export class ClusterWatch {
     this.#sources = sources;
     this.service = new ServiceWatch(deps.clock);
     this.serviceFaults = new ServiceFaults(deps.clock, this.log);
-    this.#eventReader = new EventReader(fetchJson, sources);
+    this.eventReader = new EventReader(fetchJson, sources);
+    this.#network = new PartitionWatch(deps.hosts.log);
     this.#startedAt = deps.clock.wallNow();
     this.#faults = new FaultHistoryReader(fetchJson, sources);
   }
@@ -125,13 +140,19 @@ export class ClusterWatch {
     return this.#polling;
   }
 
+  /** Returns the status with the availability, without waiting for the events. */
+  async status(): Promise<ClusterStatus> {
+    const [status, faults] = await Promise.all([this.#deps.status(), this.#faults.active(), this.#readTraffic()]);
+    return this.#withAvailability(status, faults);
+  }
+
   async history(): Promise<ClusterHistory> {
     await this.now();
     const to = this.#deps.clock.wallNow();
     const from = to - secondsKept * 1_000;
     const { faults, events } = this.log;
     return {
-      from, to, faults, events, outsideFaults: this.#deps.outsideFaults(), traffic: this.#traffic.history(from, to),
+      from, to, faults, events, outsideFaults: this.#deps.hosts.faults, traffic: this.traffic.history(from, to),
       users: this.service.history(from), serviceFaults: this.serviceFaults.poll(),
     };
   }
@@ -143,7 +164,8 @@ export class ClusterWatch {
   }
 
   /** Starts the background poll. It runs until the signal aborts. */
-  start(log: Pick<Logger, "unexpected">, signal: AbortSignal): void {
+  start(log: Pick<Logger, "unexpected" | "warn">, signal: AbortSignal): void {
+    this.#logger = new ClusterLogger(log);
     let next: Timer;
     const plan = (delayMs: number): void => {
       if (this.#isStopped) return;
@@ -171,9 +193,11 @@ export class ClusterWatch {
     const requestCount = this.#requestCount;
     this.#requestCount = 0;
     const isEventful = hasFaults || this.#hasActiveFaults || !this.log.isSettled ||
-      this.#deps.outsideFaults().some((fault) => !this.log.hasLoggedEnd(fault));
+      this.#deps.hosts.faults.some((fault) => !this.log.hasLoggedEnd(fault));
     const mode = isEventful || requestCount > 0 ? "active" : "idle";
-    const ageMsMax = isEventful ? backgroundPollMs.active : statusAgeMsMax[mode];
+    const { min, perPartition } = networkStatusAgeMs;
+    const networkMs = this.#deps.hosts.hasSeparateHosts ? Math.max(min, perPartition * this.#partitionCount) : Infinity;
+    const ageMsMax = isEventful ? backgroundPollMs.active : Math.min(networkMs, statusAgeMsMax[mode]);
     if (this.#deps.clock.now() - this.#polledAt >= ageMsMax) await this.now();
     return backgroundPollMs[requestCount >= loadedRequestsMin ? "loaded" : mode];
   }
@@ -183,16 +207,24 @@ export class ClusterWatch {
     this.#polledAt = clock.now();
     const [status, changes] = await Promise.all([askStatus(), this.#faults.poll(), this.#readTraffic()]);
     await this.#observe(status, changes);
-    const traffic = this.#traffic.seconds(clock.wallNow());
+    const traffic = this.traffic.seconds(clock.wallNow());
     const runner = this.#deps.runner();
     const shownSince = traffic[0]?.from ?? 0;
     const isShown = ({ ended }: Pick<SeenFault, "ended">): boolean => ended === null || ended >= shownSince;
     return {
-      status, traffic, drill: this.#deps.drill(), service: this.service.now(runner !== undefined), runner,
+      status: this.#withAvailability(status, changes.active),
+      traffic, drill: this.#deps.drill(), service: this.service.now(runner !== undefined), runner,
       faults: changes.active.map((fault) => ({ ...fault, sentence: describeFault(fault.fault) })),
-      seenFaults: this.log.faults.filter(isShown), outsideFaults: this.#deps.outsideFaults().filter(isShown),
+      seenFaults: this.log.faults.filter(isShown), outsideFaults: this.#deps.hosts.faults.filter(isShown),
       serviceFaults: this.serviceFaults.poll().filter(isShown), events: this.#newestEvents(),
     };
+  }
+
+  #withAvailability(status: ClusterStatus, faults: readonly CurrentFault[]): ClusterStatus {
+    const { clock, endpoint } = this.#deps;
+    const [traffic, stalled] = [this.traffic.recent(clock.wallNow()), this.#stalled.observe(status)];
+    const availability = assessAvailability({ status, faults, traffic, stalled, endpoint: endpoint?.health });
+    return { ...status, availability };
   }
 
   async #observe(status: ClusterStatus, { active, ended }: FaultChanges): Promise<void> {
@@ -200,10 +232,15 @@ export class ClusterWatch {
     this.#hasActiveFaults = active.length > 0;
     this.#downNodes = (status.regions ?? [status]).flatMap(({ nodes }) => nodes)
       .filter(({ state }) => state !== "running").map(({ name }) => name);
+    this.#partitionCount = status.partitions.length;
+    if (this.#deps.hosts.hasSeparateHosts) {
+      this.#network.observe(status, active);
+      this.#logger?.observe(status, this.#deps.hosts.faults);
+    }
     await this.#readEvents();
     this.log.observe({
-      status, faults: active, ended, traffic: (from, to) => this.#traffic.sum(from, to),
-      outsideFaults: this.#deps.outsideFaults(),
+      status, faults: active, ended, traffic: (from, to) => this.traffic.sum(from, to),
+      outsideFaults: this.#deps.hosts.faults,
     });
   }
 
@@ -211,8 +248,10 @@ export class ClusterWatch {
     const { clock } = this.#deps;
     // A node that was only starting at the last status must not go unread until the next one.
     const down = clock.now() - this.#polledAt < statusAgeMsMax.active ? this.#downNodes : [];
-    return (this.#readingEvents ??= this.#eventReader.read(clock.wallNow(), down)
-      .then((events) => this.log.take(events)).finally(() => (this.#readingEvents = undefined)));
+    return (this.#readingEvents ??= this.eventReader.read(clock.wallNow(), down).then((events) => {
+      this.log.take(events);
+      if (this.#deps.hosts.hasSeparateHosts) this.#logger?.takeEvents(events, clock.wallNow());
+    }).finally(() => (this.#readingEvents = undefined)));
   }
 
   /** Limits the nodes' events separately, so that the elections after a fault do not displace the fault. */
@@ -231,9 +270,9 @@ export class ClusterWatch {
     const routers = this.#sources.routers.filter(({ name }) => this.#runningRouters?.includes(name) ?? true);
     for (let round = 0; round < roundsMax; round++) {
       const sentAt = clock.wallNow();
-      const replies = await collectBriefRequests(fetchJson, { ...this.#sources, routers }, this.#traffic.after);
+      const replies = await collectBriefRequests(fetchJson, { ...this.#sources, routers }, this.traffic.after);
       const receivedAt = clock.wallNow();
-      for (const reply of replies) this.#traffic.take(reply, receivedAt, sentAt);
+      for (const reply of replies) this.traffic.take(reply, receivedAt, sentAt);
       const counts = replies.map(({ requests, successes = [] }) =>
         successes.reduce((sum, { agesMs }) => sum + agesMs.length, requests.length));
       for (const count of counts) this.#requestCount += count;

@@ -5,7 +5,7 @@
 //   GET  /lab/         the lab, a simulated cluster in the browser that has nothing to do with this one
 //   GET  /api/now      a ClusterNow: status, faults, traffic and events from one poll, as the page shows them
 //   GET  /api/history  a ClusterHistory: the faults, the events and the last hour of traffic
-//   GET  /api/outside-faults  OutsideFaults: the hosts that went down without an injected fault
+//   GET  /api/outside-faults  OutsideFaults: the faults of hosts, network and endpoint that were not injected
 //   GET  /api/status   a ClusterStatus;  GET /api/service  only its `service`
 //   GET  /api/capacity  a CapacityReport: what tables have used; with `sentences` on exceeded limits
 //   POST /api/events { after? } → an EventList: the events with a greater id
@@ -48,13 +48,15 @@ import { limitPage } from "@azimuth/operator/request-record.ts";
 import { requestScrub } from "@azimuth/operator/scrub/request-scrub.ts";
 import { splitPartition } from "@azimuth/operator/split-partition.ts";
 import { collectMetrics } from "./cluster-metrics.ts";
-import { ClusterWatch } from "./cluster-watch.ts";
+import { ClusterWatch, type WatchDeps } from "./cluster-watch.ts";
 import { createControlApi } from "./control/control-api.ts";
 import type { DeclaredTablesDeps } from "./control/data-manager.ts";
 import { DrillManager, type DrillManagerDeps } from "./drill-manager.ts";
 import { ExperimentManager, type ExperimentDeps } from "./experiments/experiment-manager.ts";
+import { keepTimeline } from "./history/keep-timeline.ts";
 import { HostWatch } from "./host-watch.ts";
 import { createLabRoute, type LabFiles } from "./lab-route.ts";
+import { EndpointWatch } from "./outside/endpoint-watch.ts";
 import { sendRequest, ServiceAccess } from "./service-access.ts";
 import { Tour } from "./tour/tour.ts";
 
@@ -66,7 +68,7 @@ export interface ConsoleDeps extends DrillManagerDeps, DeclaredTablesDeps {
   /** The means to run experiments. Without them, none is offered. */
   readonly experiments?: ExperimentDeps;
   /** Makes the console poll the cluster while no page is open, until the signal aborts. */
-  readonly background?: { readonly log: Pick<Logger, "unexpected">; readonly signal: AbortSignal };
+  readonly background?: { readonly log: Pick<Logger, "unexpected" | "warn">; readonly signal: AbortSignal };
   /** The Prometheus text of this process's metrics. */
   readonly metrics: () => Promise<string>;
 }
@@ -76,6 +78,8 @@ export interface ConsoleConfig extends Sources {
   readonly actionTimeoutMs: number;
   /** The routers' client port, if it differs from the port that they advertise. */
   readonly endpointPort?: number | undefined;
+  /** The URL of the load balancer through which clients reach the routers, if there is one. */
+  readonly balancer?: string | undefined;
 }
 
 /** The row limit of the heat map. More rows cannot be told apart on a screen. */
@@ -112,18 +116,15 @@ function serveCluster(deps: ConsoleDeps, config: ConsoleConfig, hosts: HostWatch
     collecting ??= collectStatus(deps.fetchJson, config, deps.clock.wallNow()).finally(() => (collecting = undefined));
     return collecting;
   };
-  const access = new ServiceAccess({ ...deps, status }, config.routers, config.endpointPort);
+  const access = new ServiceAccess({ ...deps, status }, config);
   const instances = () => watch.service.instances(config.regions?.[0]?.name ?? "");
-  const drills = new DrillManager(deps, { cluster: config, access, hasService: () => instances().length > 0 });
+  const drills = new DrillManager({ ...deps, onUnanswered: (call) => watch.traffic.takeUnanswered(call) },
+    { cluster: config, access, hasService: () => instances().length > 0 });
 
-  const watch: ClusterWatch = new ClusterWatch({
-    ...deps, drill: () => drills.view, runner: () => drills.orders.runner, outsideFaults: () => hosts.faults,
-    // A running drill must not keep a router that is gone.
-    status: () => status().then((current) => (access.follow(current), tour.sweep(current), current)),
-  }, config);
-  if (deps.background !== undefined) {
-    for (const each of [hosts, watch]) each.start(deps.background.log, deps.background.signal);
-  }
+  const watch: ClusterWatch = watchCluster({
+    ...deps, drill: () => drills.view, runner: () => drills.orders.runner,
+    status: () => status().then((current) => (tour.sweep(current), current)),
+  }, config, hosts);
   const { agents, routers, regions, furtherNodes, actionTimeoutMs } = config;
   const faultSources: FaultSources = {
     agents, routers, regions, furtherNodes, timeoutMs: actionTimeoutMs,
@@ -139,7 +140,7 @@ function serveCluster(deps: ConsoleDeps, config: ConsoleConfig, hosts: HostWatch
   }, deps.background?.log);
   const nodeSources = (): NodeSources =>
     ({ nodes: config.nodes, healthTimeoutMs: config.timeoutMs, timeoutMs: actionTimeoutMs });
-  const experiments = new ExperimentManager(deps.experiments);
+  const experiments = new ExperimentManager(deps.experiments, deps.history);
   const actions: Actions = {
     ...control.post,
     "/api/split": (body) => {
@@ -169,7 +170,7 @@ function serveCluster(deps: ConsoleDeps, config: ConsoleConfig, hosts: HostWatch
     "/api/now": async () => ({ status: 200, body: await watch.now() }),
     "/api/history": async () => ({ status: 200, body: await watch.history() }),
     "/api/outside-faults": async () => ({ status: 200, body: await deps.listOutsideFaults?.() }),
-    "/api/status": async () => ({ status: 200, body: { ...await status(), ...watch.service.status() } }),
+    "/api/status": async () => ({ status: 200, body: { ...await watch.status(), ...watch.service.status() } }),
     "/api/service": () => ({ status: 200, body: watch.service.status() }),
     "/api/capacity": async () => {
       const report = await collectCapacity(deps.fetchJson, config);
@@ -206,6 +207,21 @@ function serveCluster(deps: ConsoleDeps, config: ConsoleConfig, hosts: HostWatch
     ...Object.keys(getRoutes).map((path) => `GET ${path}`), ...Object.keys(actions).map((path) => `POST ${path}`),
   ];
   return Object.assign(handler, { routes });
+}
+
+/** Creates the watches, and starts them if the console polls in the background. */
+function watchCluster(
+  deps: ConsoleDeps & Omit<WatchDeps, "endpoint" | "hosts">, config: ConsoleConfig, hosts: HostWatch,
+): ClusterWatch {
+  const { clock, fetchJson, background, history } = deps;
+  const { balancer: url, routers, timeoutMs } = config;
+  const endpoint = url === undefined ? undefined
+    : new EndpointWatch({ clock, fetchJson, faults: hosts.log }, { url, routers, timeoutMs });
+  const watch = new ClusterWatch({ ...deps, hosts, endpoint }, config);
+  if (background === undefined) return watch;
+  if (history !== undefined) keepTimeline({ clock, history, watch, outside: hosts.log }, background.signal);
+  for (const each of [hosts, endpoint, watch]) each?.start(background.log, background.signal);
+  return watch;
 }
 
 function drillActions(drills: DrillManager): Actions {

@@ -1,10 +1,11 @@
-// Keeps the latest drills (chaos experiments) and their HTML reports in memory: those that the console has finished,
+// Keeps the latest drills (chaos experiments) and their HTML reports: those that the console has finished,
 // and those that `azimuth drill run` reports while it runs. A report arrives in parts, because the console's requests
 // are small. A later report replaces it, as after each scenario of `azimuth drill all`.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { failure, type HttpReply } from "@azimuth/operator/http.ts";
 import { numberAt, stringAt } from "@azimuth/operator/json-fields.ts";
 import { parseView, type DrillView } from "./drill-view.ts";
+import type { HistoryStore } from "./history/history-store.ts";
 
 export interface ListedDrill extends DrillView {
   readonly hasReport: boolean;
@@ -22,6 +23,11 @@ interface Entry {
   uploaded: string;
 }
 
+interface SavedDrill extends Pick<Entry, "view" | "verdict"> {
+  readonly report: string | undefined;
+}
+
+const savedPrefix = "drill-";
 const drillsMax = 20;
 export const reportLengthMax = 2_000_000;
 /** The command line reports every second, but not while it computes the verdict. */
@@ -32,9 +38,15 @@ export class DrillArchive {
   readonly #clock: Pick<Clock, "now">;
   /** The drills in the order in which they were added. */
   readonly #entryById = new Map<string, Entry>();
+  readonly #history: HistoryStore | undefined;
 
-  constructor(clock: Pick<Clock, "now">) {
+  constructor(clock: Pick<Clock, "now">, history?: HistoryStore) {
     this.#clock = clock;
+    this.#history = history;
+    history?.load<SavedDrill>(savedPrefix, ({ view, verdict, report: html }) => {
+      const report = html === undefined ? undefined : () => html;
+      this.#entryById.set(view.id, { view, verdict, report, updatedAt: -Infinity, uploaded: "" });
+    });
   }
 
   /** The drills, newest first. */
@@ -55,13 +67,19 @@ export class DrillArchive {
   /** Adds a drill, or updates its view. */
   put(view: DrillView): void {
     const known = this.#entryById.get(view.id);
-    if (known === undefined) this.add(view);
-    else Object.assign(known, { view, updatedAt: this.#clock.now() });
+    if (known === undefined) return this.add(view);
+    Object.assign(known, { view, updatedAt: this.#clock.now() });
+    if (view.outcome !== null) this.#save(known);
   }
 
   add(view: DrillView, report?: () => string): void {
-    this.#entryById.set(view.id, { view, updatedAt: this.#clock.now(), report, uploaded: "" });
-    for (const id of [...this.#entryById.keys()].slice(0, -drillsMax)) this.#entryById.delete(id);
+    const entry = { view, updatedAt: this.#clock.now(), report, uploaded: "" };
+    this.#entryById.set(view.id, entry);
+    this.#save(entry);
+    for (const id of [...this.#entryById.keys()].slice(0, -drillsMax)) {
+      this.#entryById.delete(id);
+      this.#history?.remove(savedPrefix + id);
+    }
   }
 
   /** Serves POST /api/drills/progress, whose body is a DrillView. */
@@ -92,7 +110,12 @@ export class DrillArchive {
     if (whole.length < length) return ok;
     if (stringAt(body, "file") === "verdict") entry.verdict = whole;
     else entry.report = () => whole;
+    this.#save(entry);
     return ok;
+  }
+
+  #save({ view, verdict, report }: Entry): void {
+    this.#history?.save(savedPrefix + view.id, { view, verdict, report: report?.() } satisfies SavedDrill);
   }
 
   #viewOf({ view, updatedAt }: Entry): DrillView {

@@ -21,6 +21,7 @@ import { verdictResponse } from "./control/verdict-response.ts";
 import { DrillArchive } from "./drill-archive.ts";
 import { DrillOrders, type Runner } from "./drill-orders.ts";
 import { plannedMs, viewOf, type DrillRun, type DrillView } from "./drill-view.ts";
+import type { HistoryStore } from "./history/history-store.ts";
 import { allName, readOrder } from "./read-order.ts";
 import type { ServiceAccess } from "./service-access.ts";
 
@@ -30,6 +31,9 @@ export interface DrillManagerDeps {
   readonly fetchJson: FetchJson;
   readonly builtInDrills: () => readonly DrillText[];
   readonly readCpu?: DrillDeps["readCpu"];
+  readonly onUnanswered?: DrillDeps["onUnanswered"];
+  /** Without it, the reports and the timeline are only in memory. */
+  readonly history?: HistoryStore | undefined;
   readonly listOutsideFaults?: DrillDeps["listOutsideFaults"];
 }
 
@@ -82,7 +86,7 @@ export class DrillManager {
     this.#cluster = cluster;
     this.#access = access;
     this.#hasService = hasService;
-    this.archive = new DrillArchive(deps.clock);
+    this.archive = new DrillArchive(deps.clock, deps.history);
     this.orders = new DrillOrders(deps.clock, this.archive);
   }
 

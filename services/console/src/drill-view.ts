@@ -88,7 +88,7 @@ export function plannedMs({ steadyMs, steps, recoveryMs }: Drill): number {
 /** Reads a view that the command line has sent. Returns undefined if it has no valid id, name or start. */
 export function parseView(body: unknown, source: DrillView["source"] = "command line"): DrillView | undefined {
   const [id, name, began] = [stringAt(body, "id"), stringAt(body, "name"), numberAt(body, "began")];
-  const idPattern = source === "console" ? /^console-/ : /^cli-[\w-]{1,40}$/;
+  const idPattern = source === "console" ? /^console-[\w-]{1,40}$/ : /^cli-[\w-]{1,40}$/;
   if (id === null || !idPattern.test(id) || name === null || began === null) return undefined;
   return {
     id, name, began, source, isByHand: false, until: numberAt(body, "until"),

@@ -7,7 +7,7 @@ import type { CurrentFault, FaultKind } from "@azimuth/faults/fault.ts";
 import { describeFault } from "@azimuth/faults/fault-names.ts";
 import type { EndedFault } from "@azimuth/operator/agent-commands.ts";
 import type { ClusterStatus, NodeState, ProcessView } from "@azimuth/operator/cluster-status.ts";
-import type { OutsideFault } from "@azimuth/faults/outside-fault.ts";
+import { stopsProcesses, type OutsideFault } from "@azimuth/faults/outside-fault.ts";
 import { isInstanceName } from "@azimuth/zonal-service/instances/placement.ts";
 import { DamageEvents } from "./damage-events.ts";
 import type { TrafficSum } from "./traffic-line.ts";
@@ -75,9 +75,16 @@ interface Seen {
 
 /** The part of an outside fault that has been logged. */
 interface LoggedOutside {
-  readonly event: { sentence: string };
+  readonly event: { readonly id: number; sentence: string };
   sentence: string;
   ended: number | null;
+}
+
+/** What the next console needs to continue the log. */
+export interface SavedEvents {
+  readonly events: readonly LoggedEvent[];
+  readonly faults: readonly Seen[];
+  readonly outside: readonly (readonly [id: string, LoggedOutside])[];
 }
 
 const eventsMax = 2_000;
@@ -138,12 +145,27 @@ export class EventLog {
     return { last: this.#counted, discarded: Math.max(0, this.#counted - after - events.length), events };
   }
 
+  save(): SavedEvents {
+    return { events: this.#events, faults: [...this.#faults.values()], outside: [...this.#outsideById] };
+  }
+
+  /** An active fault ends at `savedAt`, unless the next observation has it or its end. */
+  restore({ events, faults, outside }: SavedEvents, savedAt: number): void {
+    this.#counted = Math.max(0, ...events.map(({ id }) => id));
+    this.#events.push(...events);
+    for (const { fault, ended } of faults) this.#faults.set(keyOf(fault), { fault, ended: ended ?? savedAt });
+    for (const [id, logged] of outside) {
+      const event = events.find((each) => each.id === logged.event.id) ?? logged.event;
+      this.#outsideById.set(id, { ...logged, event });
+    }
+  }
+
   /** Adds events of the nodes. */
   take(events: readonly ClusterEvent[]): void {
     for (const event of events) this.#add({ id: ++this.#counted, ...event, tone: toneOf(event) });
   }
 
-  note(at: number, sentence: string, tone: LoggedEvent["tone"] = "plain"): { sentence: string } {
+  note(at: number, sentence: string, tone: LoggedEvent["tone"] = "plain"): { readonly id: number; sentence: string } {
     return this.#add({ id: ++this.#counted, at, kind: "fault", sentence, tone });
   }
 
@@ -166,10 +188,13 @@ export class EventLog {
     for (const fault of ended) this.#takeEnded(fault);
     this.#compareFaults(faults, status.at);
     this.#outsideById = new Map(observation.outsideFaults?.map((fault) => [fault.id, this.#takeOutside(fault)]));
-    this.#compareProcesses(status);
+    this.#compareProcesses(status, observation.outsideFaults ?? []);
     this.#followIncidents(status, traffic);
     this.#watchLeaders(status);
-    for (const [at, sentence, tone] of this.#damage.eventsIn(status)) this.note(at, sentence, tone);
+    for (const [at, sentence, tone] of this.#damage.eventsIn(status)) {
+      const isRestored = !this.#hasObserved && this.#events.some((event) => event.sentence === sentence);
+      if (!isRestored) this.note(at, sentence, tone);
+    }
     this.#hasObserved = true;
   }
 
@@ -221,15 +246,17 @@ export class EventLog {
   #takeOutside({ id, cause, sentence, since, ended, processes, hasRestarted }: OutsideFault): LoggedOutside {
     const seen = this.#outsideById.get(id) ?? { event: this.note(since, sentence, "bad"), sentence: "", ended: null };
     // The sentence changes when a further process of the zone joins the fault.
-    if (seen.sentence !== sentence) {
+    // The routers' records say nothing about the calls that did not get past the endpoint.
+    if (seen.sentence !== sentence && cause !== "endpoint") {
       const { event } = Object.assign(seen, { sentence });
       const failover = cause === "shutdown" ? "orderly" : "abrupt";
       this.#incidents = this.#incidents.filter((incident) => incident.seen !== seen);
       this.#incidents.push({ event, begun: sentence, since, processes, seen, failover });
     }
     if (ended !== null && seen.ended === null) {
-      const how = hasRestarted ? "started again" : "responded again, without a restart,";
-      this.note(ended, `${listOf(processes)} ${how} after ${secondsText(ended - since)}`, "good");
+      const how = hasRestarted || cause === "crash" ? "started again" : "responded again, without a restart,";
+      if (cause === "endpoint" || !stopsProcesses({ cause })) this.noteEnded({ sentence, since, ended });
+      else this.note(ended, `${listOf(processes)} ${how} after ${secondsText(ended - since)}`, "good");
     }
     seen.ended = ended;
     return seen;
@@ -280,7 +307,9 @@ export class EventLog {
     });
   }
 
-  #compareProcesses(status: ClusterStatus): void {
+  #compareProcesses(status: ClusterStatus, outside: readonly OutsideFault[]): void {
+    const reported = outside.filter((fault) => fault.ended === null && stopsProcesses(fault))
+      .flatMap(({ processes }) => processes);
     const back: string[] = [];
     const names = new Set(processesOf(status).map(({ name }) => name));
     for (const name of this.#down.keys()) if (!names.has(name)) this.#down.delete(name);
@@ -288,7 +317,7 @@ export class EventLog {
       const down = this.#down.get(name);
       if (state === "running" && down !== undefined) back.push(name);
       if (state === "running") this.#down.delete(name);
-      if (!downStates.includes(state) || down === state) continue;
+      if (!downStates.includes(state) || down === state || reported.includes(name)) continue;
       this.#down.set(name, state);
       // The other states are reported by their fault's event.
       if (state !== "exited" || !this.#hasObserved) continue;

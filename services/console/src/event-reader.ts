@@ -1,6 +1,6 @@
 // Reads the events that the storage nodes of all regions have recorded since the last read. A node that does not
 // respond keeps its events for a later read.
-import type { ClusterEvent, EventPage } from "@azimuth/cluster/events/cluster-event.ts";
+import type { BySequence, ClusterEvent, EventCursor, EventPage } from "@azimuth/cluster/events/cluster-event.ts";
 import { cursorsQuery } from "@azimuth/cluster/events/event-journal.ts";
 import { EventMerger } from "@azimuth/cluster/events/event-merger.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";
@@ -8,6 +8,9 @@ import { stringAt } from "@azimuth/operator/json-fields.ts";
 import { membersIn, type RegionalMembers } from "@azimuth/operator/regions/region-sources.ts";
 
 type EventSources = RegionalMembers & { readonly timeoutMs: number };
+
+/** The position in the journal of each node, by its name. */
+export type SavedCursors = Readonly<Record<string, BySequence<EventCursor>>>;
 
 export class EventReader {
   readonly #fetchJson: FetchJson;
@@ -18,6 +21,20 @@ export class EventReader {
     this.#fetchJson = fetchJson;
     this.#sources = sources;
     this.#regions = (sources.regions ?? [undefined]).map((each) => ({ region: each?.name, merger: new EventMerger() }));
+  }
+
+  save(): SavedCursors {
+    return Object.fromEntries(this.#regions.flatMap(({ region, merger }) =>
+      membersIn(this.#sources, region).nodes.map(({ name }) => [name, merger.cursorsOf(name)])));
+  }
+
+  restore(saved: SavedCursors): void {
+    for (const { region, merger } of this.#regions) {
+      for (const { name } of membersIn(this.#sources, region).nodes) {
+        const cursors = saved[name];
+        if (cursors !== undefined) merger.resume(name, cursors);
+      }
+    }
   }
 
   /** Returns the new events, oldest first. It does not wait for the nodes in `down`. Reads must not overlap. */

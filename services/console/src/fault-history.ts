@@ -2,7 +2,7 @@
 // agent remembers them with their start and end, so a reader misses none, however short it was and however rarely the
 // reader polls.
 import type { CurrentFault } from "@azimuth/faults/fault.ts";
-import { mergeFaults } from "@azimuth/faults/fault-names.ts";
+import { mergeFaults, withKnownStart, type PolledFault } from "@azimuth/faults/fault-names.ts";
 import type { EndedFault } from "@azimuth/operator/agent-commands.ts";
 import { askAgents } from "@azimuth/operator/ask-agents.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";
@@ -20,6 +20,7 @@ export class FaultHistoryReader {
   readonly #sources: FaultSources;
   /** The agents' counts of ended faults, as of the last complete read. */
   #known = "";
+  #polled: readonly PolledFault[] = [];
   /** The last response of each agent to GET /faults. */
   readonly #lastByAgent = new Map<string, unknown>();
 
@@ -32,6 +33,10 @@ export class FaultHistoryReader {
   async hasNews(): Promise<boolean> {
     const { active, latest } = await this.#readActive();
     return active.length > 0 || latest !== this.#known;
+  }
+
+  async active(): Promise<readonly CurrentFault[]> {
+    return (await this.#readActive()).active;
   }
 
   async poll(): Promise<FaultChanges> {
@@ -54,8 +59,10 @@ export class FaultHistoryReader {
       if (reply !== undefined || regions !== undefined) this.#lastByAgent.set(agent, reply);
       return this.#lastByAgent.get(agent);
     }));
+    this.#polled = mergeFaults(replies.map((reply) => listAt(reply, "faults") as readonly CurrentFault[]))
+      .map((fault) => withKnownStart(fault, this.#polled));
     return {
-      active: mergeFaults(replies.map((reply) => listAt(reply, "faults") as readonly CurrentFault[])),
+      active: this.#polled.map(({ reportedSince: _, ...fault }) => fault),
       latest: replies.flatMap((reply) => numberAt(reply, "endedCount") || []).toSorted((a, b) => a - b).join(),
     };
   }

@@ -2,19 +2,21 @@
 // injected fault never ends a host agent (the supervisor of a host's processes), so the agent is the evidence. Each has
 // a poll of its own, which a silent host cannot delay. A process is polled only while its agent does not respond for it
 // or it is down. A process whose agent has never responded has no fault, because the cluster may be starting.
+// The agent also reports a crash of its process, and the CPU limit of its container.
 //
 // The console's other requests go through `fetchJson`, which does not wait for an address that is known to be silent.
 //
 // An agent that supervises the console has the whole cluster on this machine, so the watch ends when it meets one.
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
-import { watcherHeader } from "@azimuth/operator/agent-commands.ts";
+import { watcherHeader, type ProcessesReply } from "@azimuth/operator/agent-commands.ts";
 import type { Sources } from "@azimuth/operator/collect-status.ts";
 import type { FetchJson, FetchResult } from "@azimuth/operator/http.ts";
-import { listAt, numberAt, stringAt } from "@azimuth/operator/json-fields.ts";
+import { fieldOf, listAt, numberAt, stringAt } from "@azimuth/operator/json-fields.ts";
 import type { Member } from "@azimuth/operator/members.ts";
 import type { OutsideFault } from "@azimuth/faults/outside-fault.ts";
 import { OutsideFaultLog } from "./outside-fault-log.ts";
+import { Starvation } from "./outside/starvation.ts";
 
 export interface HostWatchDeps {
   readonly clock: Clock;
@@ -34,6 +36,7 @@ interface Server {
 interface Agent extends Server {
   run?: string;
   isShuttingDown: boolean;
+  readonly starvation: Starvation;
 }
 
 interface Process extends Server {
@@ -41,11 +44,19 @@ interface Process extends Server {
   agent?: Agent;
   /** The time at which it or its agent last responded, in milliseconds since 1970. */
   respondedAt: number;
+  /** The time of its last crash, by its agent's clock. */
+  crashedAt?: number | null;
+  /** The number of polls in a row to which it has responded while its agent did not. */
+  responsesAlone: number;
 }
 
 const pollMs = 500;
 /** One failed poll proves nothing, because the console itself may have been busy. */
 const failuresMin = 2;
+/** A starved host responds now and then. After this long without a response, something else has happened to it. */
+const starvedSilenceMsMax = 30_000;
+/** The agent may yet tell the cause of a silence, so the process alone ends it only after this many responses. */
+const responsesAloneMin = 10;
 /** A pod's former address can be given to another pod. */
 const addressTaken = "another host has its address";
 
@@ -54,7 +65,7 @@ export class HostWatch {
   readonly #timeoutMs: number;
   readonly #agents: readonly Agent[];
   readonly #processes: readonly Process[];
-  readonly #log: OutsideFaultLog;
+  readonly log: OutsideFaultLog;
   readonly #timers = new Map<Server, Timer>();
   #isWatching = false;
 
@@ -62,13 +73,20 @@ export class HostWatch {
     const server = (address: string): Server => ({ address, failures: 0, reason: "", waiting: new Set() });
     this.#deps = deps;
     this.#timeoutMs = timeoutMs;
-    this.#agents = agents.map((address) => ({ ...server(address), isShuttingDown: false }));
-    this.#processes = [...nodes, ...routers].map((member) => ({ ...server(member.http), member, respondedAt: 0 }));
-    this.#log = new OutsideFaultLog([...nodes, ...routers]);
+    this.#agents = agents.map((address) =>
+      ({ ...server(address), isShuttingDown: false, starvation: new Starvation() }));
+    this.#processes = [...nodes, ...routers]
+      .map((member) => ({ ...server(member.http), member, respondedAt: 0, responsesAlone: 0 }));
+    this.log = new OutsideFaultLog([...nodes, ...routers]);
   }
 
   get faults(): readonly OutsideFault[] {
-    return this.#log.faults;
+    return this.log.faults;
+  }
+
+  /** Whether the processes are known to have hosts of their own. */
+  get hasSeparateHosts(): boolean {
+    return this.#isWatching && this.#agents.some(({ run }) => run !== undefined);
   }
 
   readonly fetchJson: FetchJson = (url, options) => {
@@ -122,18 +140,24 @@ export class HostWatch {
     const hasRestarted = agent.run !== undefined && agent.run !== run;
     const shuttingDownForMs = numberAt(result.body, "shuttingDownForMs");
     Object.assign(agent, { run, isShuttingDown: shuttingDownForMs !== null });
+    const starvedSince = agent.starvation.observe((result.body as ProcessesReply).cpu, now);
     for (const process of this.#processes) {
       const { member } = process;
       const report = reports.find((each) => stringAt(each, "name") === member.name);
       if (report === undefined) continue;
       if (hasRestarted && process.agent !== undefined) {
-        this.#log.begin(member, "restart", process.respondedAt);
-        this.#log.noteRestart(member.name);
+        this.log.begin(member, "restart", process.respondedAt);
+        this.log.noteRestart(member.name);
       }
-      Object.assign(process, { agent, respondedAt: now });
-      if (shuttingDownForMs !== null) this.#log.begin(member, "shutdown", now - shuttingDownForMs);
+      const crashedAt = numberAt(fieldOf(report, "lastCrash"), "at");
+      const hasCrashed = crashedAt !== null && process.agent !== undefined && crashedAt !== process.crashedAt;
+      if (hasCrashed && !agent.isShuttingDown) this.log.begin(member, "crash", process.respondedAt);
+      if (starvedSince === undefined && this.log.causeOf(member.name) === "starved") this.log.end(member.name, now);
+      Object.assign(process, { agent, crashedAt, respondedAt: now });
+      if (shuttingDownForMs !== null) this.log.begin(member, "shutdown", now - shuttingDownForMs);
       // From now on an injected fault explains the silence.
-      else if (/^(killed|paused)$/.test(stringAt(report, "state") ?? "")) this.#log.end(member.name, now);
+      else if (/^(killed|paused)$/.test(stringAt(report, "state") ?? "")) this.log.end(member.name, now);
+      else if (starvedSince !== undefined) this.log.begin(member, "starved", starvedSince);
     }
   }
 
@@ -147,23 +171,28 @@ export class HostWatch {
 
   async #pollProcess(process: Process): Promise<void> {
     const { member: { name }, address } = process;
-    if (process.agent?.failures === 0 && !this.#log.isDown(name)) return void (process.failures = 0);
+    const isDown = (): boolean => ![undefined, "starved"].includes(this.log.causeOf(name));
+    if (process.agent?.failures === 0 && !isDown()) return void (process.failures = 0);
     const result = await this.#deps.fetchJson(`http://${address}/health`, { timeoutMs: this.#timeoutMs });
     const { agent } = process;
+    process.responsesAlone = result.kind === "reply" && agent?.failures ? process.responsesAlone + 1 : 0;
     if (result.kind === "unreachable") return this.#fail(process, result.reason);
     if (agent !== undefined && agent.failures > 0 && agent.reason === addressTaken) {
       return this.#fail(process, addressTaken);
     }
     process.failures = 0;
     process.respondedAt = this.#deps.clock.wallNow();
-    if (agent?.isShuttingDown !== true) this.#log.end(name, process.respondedAt);
+    if (process.responsesAlone > 0 && process.responsesAlone < responsesAloneMin) return;
+    if (isDown() && agent?.isShuttingDown !== true) this.log.end(name, process.respondedAt);
   }
 
   #fail(server: Server, reason: string): void {
     server.failures++;
     server.reason = reason;
     for (const { agent, failures, member, respondedAt } of this.#processes) {
-      if (failures > 0 && (agent?.failures ?? 0) >= failuresMin) this.#log.begin(member, "no-response", respondedAt);
+      const silentMs = this.#deps.clock.wallNow() - respondedAt;
+      if (this.log.causeOf(member.name) === "starved" && silentMs < starvedSilenceMsMax) continue;
+      if (failures > 0 && (agent?.failures ?? 0) >= failuresMin) this.log.begin(member, "no-response", respondedAt);
     }
     if (!isSilent(server)) return;
     for (const resolve of server.waiting) resolve({ kind: "unreachable", reason });

@@ -1,87 +1,106 @@
-// Keeps the outside faults (those that Azimuth did not inject) that host-watch.ts detects for single processes.
-// Processes of one zone that fail together and in the same way form one fault, which lasts until all are back.
+// Keeps the outside faults (those that Azimuth did not inject). host-watch.ts reports those of single processes, and
+// the watches in outside/ put in whole faults. Processes of one zone that fail together and in the same way form one
+// fault, which lasts until all are back.
+import { listText } from "@azimuth/drills/spec/wording.ts";
 import type { Member } from "@azimuth/operator/members.ts";
 import type { OutsideCause, OutsideFault } from "@azimuth/faults/outside-fault.ts";
 
-interface Entry {
-  readonly id: string;
-  readonly cause: OutsideCause;
-  readonly zone: string | null;
-  readonly processes: Set<string>;
-  since: number;
-  ended: number | null;
-  hasRestarted: boolean;
-}
+type HostCause = Exclude<OutsideCause, "partition" | "endpoint">;
 
 const faultsMax = 1_000;
-/** The largest difference between the starts of the parts of one fault. */
-const togetherMs = 2_000;
-const predicates: Readonly<Record<OutsideCause, readonly [singular: string, plural: string]>> = {
+/** The largest difference between the starts of the parts of one fault. Docker stops containers in turn. */
+const togetherMs = 5_000;
+const predicates: Readonly<Record<HostCause, readonly [singular: string, plural: string]>> = {
   "shutdown": ["was shut down", "were shut down"],
   "no-response": ["stopped responding", "stopped responding"],
   "restart": ["was restarted", "were restarted"],
+  "crash": ["crashed", "crashed"],
+  "starved": ["was starved by its CPU limit", "were starved by their CPU limits"],
 };
 
 export class OutsideFaultLog {
   readonly #members: readonly Member[];
-  readonly #entries: Entry[] = [];
-  readonly #activeByProcess = new Map<string, Entry>();
+  readonly #faultById = new Map<string, OutsideFault>();
+  readonly #activeIdByProcess = new Map<string, string>();
 
   constructor(members: readonly Member[]) {
     this.#members = members;
   }
 
   get faults(): readonly OutsideFault[] {
-    return this.#entries.map((entry) => {
-      const { id, cause, since, ended, hasRestarted } = entry;
-      const processes = [...entry.processes].toSorted();
-      const zone = this.#isWholeZone(entry) && entry.zone !== null && { zone: entry.zone };
-      return { id, cause, processes, ...zone, sentence: this.#describe(entry, processes), since, ended, hasRestarted };
-    });
+    return [...this.#faultById.values()];
   }
 
-  isDown(name: string): boolean {
-    return this.#activeByProcess.has(name);
+  activeOf(cause: OutsideCause): readonly OutsideFault[] {
+    return this.faults.filter((fault) => fault.cause === cause && fault.ended === null);
+  }
+
+  /** Returns the cause of the active fault of this process or its host, if it has one. */
+  causeOf(name: string): OutsideCause | undefined {
+    return this.#faultOf(name)?.cause;
+  }
+
+  /** Adds a fault, or replaces the one with its id. */
+  put(fault: OutsideFault): void {
+    this.#faultById.set(fault.id, fault);
+    const oldest = this.#faultById.size > faultsMax && this.faults.find(({ ended }) => ended !== null);
+    if (oldest) this.#faultById.delete(oldest.id);
+  }
+
+  /** Takes the faults of an earlier console. Those of processes that the cluster no longer has end at `savedAt`. */
+  restore(faults: readonly OutsideFault[], savedAt: number): void {
+    for (const fault of faults) {
+      const present = fault.processes.filter((name) => this.#members.some((member) => member.name === name));
+      const isOrphan = fault.processes.length > 0 && present.length === 0;
+      this.put({ ...fault, ended: fault.ended ?? (isOrphan ? savedAt : null) });
+      if (fault.ended !== null || !(fault.cause in predicates)) continue;
+      for (const name of present) this.#activeIdByProcess.set(name, fault.id);
+    }
   }
 
   /** Begins a fault of this process, unless it has one. */
-  begin({ name, zone }: Member, cause: OutsideCause, since: number): void {
-    if (this.isDown(name)) return;
-    let entry = [...this.#activeByProcess.values()].find((other) =>
-      zone !== null && other.zone === zone && other.cause === cause && Math.abs(other.since - since) <= togetherMs);
-    if (entry === undefined) {
-      entry = { id: `${name} ${since}`, cause, zone, processes: new Set(), since, ended: null, hasRestarted: false };
-      this.#entries.push(entry);
-      const oldest = this.#entries.findIndex(({ ended }) => ended !== null);
-      if (this.#entries.length > faultsMax && oldest !== -1) this.#entries.splice(oldest, 1);
-    }
-    entry.processes.add(name);
-    entry.since = Math.min(entry.since, since);
-    this.#activeByProcess.set(name, entry);
+  begin({ name, zone }: Member, cause: HostCause, since: number): void {
+    const own = this.#faultOf(name);
+    // A starved host can be silent before its agent tells why.
+    if (own?.cause === "no-response" && cause === "starved") return this.#putDescribed({ ...own, cause });
+    if (own?.cause === "starved" && cause !== "starved") this.end(name, since);
+    else if (own !== undefined) return;
+    const shared = this.activeOf(cause).find((other) =>
+      zone !== null && this.#zoneOf(other) === zone && Math.abs(other.since - since) <= togetherMs);
+    const { id = `${name} ${since}`, processes = [], hasRestarted = false } = shared ?? {};
+    this.#putDescribed({
+      id, cause, hasRestarted, processes: [...new Set([...processes, name])].toSorted(),
+      since: Math.min(since, shared?.since ?? since), ended: null,
+    });
+    this.#activeIdByProcess.set(name, id);
   }
 
   noteRestart(name: string): void {
-    const entry = this.#activeByProcess.get(name);
-    if (entry !== undefined) entry.hasRestarted = true;
+    const fault = this.#faultOf(name);
+    if (fault !== undefined) this.put({ ...fault, hasRestarted: true });
   }
 
   /** Ends the part that this process has in a fault, if it has one. */
   end(name: string, at: number): void {
-    const entry = this.#activeByProcess.get(name);
-    this.#activeByProcess.delete(name);
-    if (entry !== undefined && ![...this.#activeByProcess.values()].includes(entry)) entry.ended = at;
+    const fault = this.#faultOf(name);
+    this.#activeIdByProcess.delete(name);
+    if (fault && ![...this.#activeIdByProcess.values()].includes(fault.id)) this.put({ ...fault, ended: at });
   }
 
-  #isWholeZone({ zone, processes }: Entry): boolean {
-    return processes.size === this.#members.filter((member) => member.zone === zone).length;
+  #faultOf(name: string): OutsideFault | undefined {
+    return this.#faultById.get(this.#activeIdByProcess.get(name) ?? "");
   }
 
-  #describe(entry: Entry, processes: readonly string[]): string {
-    const { cause, zone } = entry;
-    const [singular, plural] = predicates[cause];
-    const isZone = this.#isWholeZone(entry);
-    const text = processes.length === 1 ? `${processes[0]} ${singular}`
-      : isZone ? `${zone} ${singular}` : `${processes.slice(0, -1).join(", ")} and ${processes.at(-1)} ${plural}`;
-    return `${text} (not injected)`;
+  #zoneOf({ processes }: Pick<OutsideFault, "processes">): string | null {
+    return this.#members.find(({ name }) => name === processes[0])?.zone ?? null;
+  }
+
+  #putDescribed(fault: Omit<OutsideFault, "sentence"> & { readonly cause: HostCause }): void {
+    const { cause, processes } = fault;
+    const zone = this.#zoneOf(fault);
+    const isZone = zone !== null && processes.length === this.#members.filter((member) => member.zone === zone).length;
+    const subjects = isZone && processes.length > 1 ? [zone] : processes;
+    const sentence = `${listText(subjects)} ${predicates[cause][subjects.length === 1 ? 0 : 1]} (not injected)`;
+    this.put({ ...fault, ...(isZone && { zone }), sentence });
   }
 }

@@ -24,6 +24,7 @@ import { readCpu } from "@azimuth/zonal-service/real-cpu.ts";
 import { createConsole, pageHeaders, type ConsoleConfig } from "./console.ts";
 import type { DrillText } from "./drill-manager.ts";
 import { createSimulateCommand } from "./experiments/real-simulate-command.ts";
+import { openHistoryStore } from "./history/real-history-store.ts";
 import { followPlan, type PlanFile } from "./planned-nodes.ts";
 
 /** On a busy machine a healthy process may take a second. */
@@ -54,7 +55,7 @@ async function start(host: ConsoleHost): Promise<void> {
   checkTlsFolder(tls.folder);
   const nodes = plan === undefined ? () => sources.nodes : followPlan(planFile(plan), sources.nodes);
   const config: ConsoleConfig = {
-    ...sources, timeoutMs: statusTimeoutMs, actionTimeoutMs, endpointPort,
+    ...sources, timeoutMs: statusTimeoutMs, actionTimeoutMs, endpointPort, balancer: flags.balancer,
     get nodes() {
       return nodes();
     },
@@ -73,6 +74,7 @@ async function start(host: ConsoleHost): Promise<void> {
       builtIn: () => drillsIn(join(drillsDirectory, "experiments")), simulate: createSimulateCommand(stopping.signal),
     },
     metrics: () => metrics.expose(), background: { log, signal: stopping.signal },
+    history: flags.history === undefined ? undefined : openHistoryStore(flags.history, log),
     declaredTables: () => (plan === undefined ? [] : declaredTablesBeside(plan)),
   }, config);
   const hosts = [splitAddress(listen).host, ...httpNames];

@@ -1,6 +1,9 @@
-// Lets the console send requests as applications do, for the table browser and for built-in loads. It uses a running
-// router and signs with the cluster's root access key, which a router discloses only to its own user and to callers
-// with a certificate. It fetches the key each time, because it may have been rotated.
+// Lets the console send requests as applications do, for the table browser, the tour and the built-in loads. They go to
+// the cluster's endpoint: its load balancer, or the gateway of its regions. Without either, each router is an endpoint,
+// and a client changes to another one after a request has failed at a router that is not ready.
+//
+// It signs with the cluster's root access key, which a router discloses only to its own user and to callers with a
+// certificate. It fetches the key each time, because it may have been rotated.
 import { authorizationOf, callHeader, sha256, type Credentials } from "@azimuth/auth/sign-request.ts";
 import { formatBasicTime } from "@azimuth/auth/signature-time.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
@@ -21,41 +24,50 @@ const askMs = 5_000;
 /** The request timeout. A router's own timeout is shorter. */
 const requestMs = 60_000;
 
+export interface AccessConfig {
+  readonly routers: readonly Member[];
+  readonly balancer?: string | undefined;
+  readonly endpointPort?: number | undefined;
+}
+
 export class ServiceAccess {
   readonly #deps: AccessDeps;
-  readonly #routers: readonly Member[];
-  readonly #endpointPort: number | undefined;
-  #endpoint = "";
+  readonly #config: AccessConfig;
   #calls = 0;
 
-  constructor(deps: AccessDeps, routers: readonly Member[], endpointPort?: number) {
+  constructor(deps: AccessDeps, config: AccessConfig) {
     this.#deps = deps;
-    this.#routers = routers;
-    this.#endpointPort = endpointPort;
+    this.#config = config;
   }
 
-  /** Returns the endpoint and credentials of a running router, or an error message if there is none. */
+  /** Returns the endpoint and the credentials, or an error message if no router is running. */
   async open(known?: ClusterStatus): Promise<Service | string> {
     const status = known ?? await this.#deps.status();
-    this.follow(status);
-    if (this.#endpoint === "") return "No router is running.";
+    const { routers, balancer } = this.#config;
+    const common = status.regions === undefined ? balancer : status.endpoint;
+    let endpoint = common ?? this.#routerEndpoints(status)[0] ?? "";
+    if (endpoint === "") return "No router is running.";
     const credentials = await this.#readCredentials(status);
     if (typeof credentials === "string") return credentials;
     const region = status.regions?.[0]?.name ??
       status.routers.find((router) => router.region !== null)?.region ?? "us-east-1";
-    const endpoint = (): string => this.#endpoint;
-    return { get endpoint() { return endpoint(); }, region, credentials };
+    if (common !== undefined || routers.length === 1) return { endpoint, region, credentials };
+    const failOver = async (failed: string): Promise<void> => {
+      if (failed !== endpoint) return;
+      const usable = this.#routerEndpoints(await this.#deps.status());
+      if (!usable.includes(endpoint)) endpoint = usable[0] ?? endpoint;
+    };
+    return { get endpoint() { return endpoint; }, region, credentials, failOver };
   }
 
-  /** Switches to another router when the current one is no longer running. With several regions it uses the gateway. */
-  follow({ routers, regions, endpoint: gateway }: ClusterStatus): void {
-    if (regions !== undefined) return void (this.#endpoint = gateway ?? this.#endpoint);
-    const endpoints = routers.flatMap(({ name, state, endpoint }) => {
-      const member = this.#routers.find((router) => router.name === name);
+  /** Returns the endpoints of the ready routers, or of the running ones if none is ready. */
+  #routerEndpoints({ routers }: ClusterStatus): readonly string[] {
+    const ready = routers.filter(({ isReady }) => isReady === true);
+    return (ready.length > 0 ? ready : routers).flatMap(({ name, state, endpoint }) => {
+      const member = this.#config.routers.find((router) => router.name === name);
       if (state !== "running" || endpoint === null || member === undefined) return [];
-      return [endpointAt(member, this.#endpointPort ?? new URL(endpoint).port)];
+      return [endpointAt(member, this.#config.endpointPort ?? new URL(endpoint).port)];
     });
-    if (!endpoints.includes(this.#endpoint)) this.#endpoint = endpoints[0] ?? this.#endpoint;
   }
 
   /** Sends one signed request and returns DynamoDB's response. */
@@ -68,13 +80,13 @@ export class ServiceAccess {
     const request = { operation, input, invocationId, userAgent: consoleAgent, now, timeoutMs: requestMs };
     const send = operation === "ListEventSourceMappings" ? listMappings : sendSigned;
     const result = await send(fetchJson, service, request);
-    if (result.kind === "unreachable") return failure(502, `The router does not respond: ${result.reason}.`);
+    if (result.kind === "unreachable") return failure(502, `The endpoint does not respond: ${result.reason}.`);
     if (result.kind === "ok") return { status: 200, body: result.body };
     return { status: result.status, body: { error: `${result.type}: ${result.message}`, answer: result.body } };
   }
 
   async #readCredentials({ routers }: ClusterStatus): Promise<Credentials | string> {
-    const running = this.#routers.filter(({ name }) =>
+    const running = this.#config.routers.filter(({ name }) =>
       routers.some((router) => router.name === name && router.state === "running"));
     let why = "No router is running.";
     for (const { name, http } of running) {

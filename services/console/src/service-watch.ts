@@ -122,6 +122,10 @@ export class ServiceFaults {
     for (const key of [...this.#knownByKey.keys()].slice(0, -faultsMax)) this.#knownByKey.delete(key);
   }
 
+  restore(faults: readonly LiveFault[], reportedAt: number): void {
+    for (const fault of faults) this.#knownByKey.set(`${fault.since} ${fault.sentence}`, { fault, reportedAt });
+  }
+
   /** Ends the faults that are no longer reported, as after a drill was killed, and returns all. */
   poll(): readonly LiveFault[] {
     return [...this.#knownByKey.values()].map(({ fault, reportedAt }) => {

@@ -10,6 +10,8 @@ import { estimateClockOffset } from "@azimuth/drills/evidence/traffic/router-clo
 import { isFailure } from "@azimuth/drills/evidence/traffic/calls.ts";
 import type { TimeBucket } from "@azimuth/drills/measure/time-buckets.ts";
 import { percentileOf } from "@azimuth/drills/measure/percentile.ts";
+import type { UnansweredCall } from "@azimuth/drills/evidence/traffic/unanswered-calls.ts";
+import type { RecentTraffic } from "@azimuth/operator/availability/assess-availability.ts";
 import { ownAgents, type BriefRequests, type RequestRecord } from "@azimuth/operator/request-record.ts";
 
 /** The statistics of one second, including the maximum latency. */
@@ -25,7 +27,15 @@ export interface TrafficSum {
   readonly longestMs: number | null;
 }
 
+/** What the next console needs to continue the statistics. */
+export interface SavedTraffic {
+  readonly seconds: readonly TrafficSecond[];
+  readonly runs: readonly (readonly [router: string, run: string])[];
+  readonly after: Readonly<Record<string, number>>;
+}
 
+/** The number of seconds, with the current one, from which the header tells whether requests fail. */
+const recentSeconds = 3;
 const secondMs = 1_000;
 export const secondsShown = 180;
 export const secondsKept = 3_600;
@@ -35,6 +45,8 @@ const samplesKeptMs = 15_000;
 const callMsMax = 60_000;
 /** The wait for a retry before a call counts as failed. Nearly all SDK backoffs are shorter. */
 const nextAttemptMs = 5_000;
+/** The time within which a router's record of a request is read. */
+const recordDelayMsMax = 2_500;
 /** The number of latency samples kept per second for percentiles. */
 const durationsMax = 5_000;
 
@@ -43,6 +55,8 @@ interface Second {
   failed: number;
   retries: number;
   longestMs: number;
+  /** The attempts that failed, except those whose client had already gone on to another router. */
+  errors: number;
   /** The latency samples, or undefined once they are discarded. */
   durations: number[] | undefined;
   /** The percentiles of the samples, cleared when one is added. */
@@ -67,6 +81,9 @@ export class TrafficLine {
   readonly #runs = new Map<string, string>();
   /** The number of the last known request of each router. */
   readonly after: Record<string, number> = {};
+  /** The unanswered calls of the console's own load, until it is clear that no router has recorded them. */
+  readonly #unansweredByInvocation = new Map<string | null, UnansweredCall>();
+  #lastError = "";
 
   /** Adds a router's records. `sentAt` and `receivedAt` are the local times of the poll and of its response. */
   take(records: BriefRequests, receivedAt: number, sentAt: number = receivedAt): void {
@@ -107,6 +124,38 @@ export class TrafficLine {
       .toSorted((one, other) => one - other).map((number) => this.#describe(number));
   }
 
+  /** Counts a call of the console's own load as failed, unless a router has a record of it. */
+  takeUnanswered(call: UnansweredCall): void {
+    const isRecorded = [...this.#open.keys()].some((callId) => callId.endsWith(`\n${call.invocation}`));
+    if (!isRecorded) this.#unansweredByInvocation.set(call.invocation, call);
+  }
+
+  recent(now: number): RecentTraffic {
+    const recent = { succeeded: 0, failed: 0, error: this.#lastError };
+    for (let age = 0; age < recentSeconds; age++) {
+      const { answered = 0, errors = 0 } = this.#seconds.get(Math.floor(now / secondMs) - age) ?? {};
+      recent.succeeded += answered;
+      recent.failed += errors;
+    }
+    return recent;
+  }
+
+  save(): SavedTraffic {
+    const seconds = [...this.#seconds.keys()].map((number) => this.#describe(number));
+    return { seconds, runs: [...this.#runs], after: this.after };
+  }
+
+  restore({ seconds, runs, after }: SavedTraffic): void {
+    for (const { from, answered, failed, retries, longestMs, medianMs, p99Ms } of seconds) {
+      this.#seconds.set(from / secondMs, {
+        answered, failed, retries, errors: 0, longestMs: longestMs ?? 0, durations: undefined,
+        percentiles: { medianMs, p99Ms },
+      });
+    }
+    for (const [router, run] of runs) this.#runs.set(router, run);
+    Object.assign(this.after, after);
+  }
+
   /** Sums the requests that ended between two timestamps, rounded to seconds. */
   sum(from: number, to: number): TrafficSum {
     const sum = { answered: 0, failed: 0, retries: 0, longestMs: null as number | null };
@@ -124,6 +173,7 @@ export class TrafficLine {
     if (!isApplication(request.client)) return;
     const [began, ended] = [request.began - clockOffset, request.ended - clockOffset];
     const second = this.#secondAt(Math.floor(ended / secondMs));
+    this.#unansweredByInvocation.delete(request.invocation);
     const callId = request.invocation === null ? undefined : `${request.client}\n${request.invocation}`;
     if (request.attempt < (this.#retried.get(callId ?? "")?.attempt ?? 0)) return void second.retries++;
     if (callId !== undefined && request.attempt > 1) this.#retried.set(callId, { attempt: request.attempt, ended });
@@ -136,6 +186,8 @@ export class TrafficLine {
     const first = before?.began ?? began;
     addDuration(second, ended - first);
     if (!hasFailed(request)) return void second.answered++;
+    second.errors++;
+    this.#lastError = request.status === 0 ? "no response" : request.error ?? `HTTP ${request.status}`;
     // Without an invocation id, a retry cannot be distinguished from a new call.
     if (callId === undefined || !isFailure(request)) second.failed++;
     else this.#open.set(callId, { began: first, ended, second, isFailed: false });
@@ -143,6 +195,13 @@ export class TrafficLine {
 
   /** Counts as failed the calls whose retry has not arrived in time. */
   #giveUp(now: number): void {
+    for (const { invocation, began, ended } of this.#unansweredByInvocation.values()) {
+      if (ended > now - recordDelayMsMax) break;
+      this.#unansweredByInvocation.delete(invocation);
+      const second = this.#secondAt(Math.floor(ended / secondMs));
+      second.failed++;
+      addDuration(second, ended - began);
+    }
     for (const call of this.#open.values()) {
       if (call.isFailed || call.ended > now - nextAttemptMs) continue;
       call.isFailed = true;
@@ -153,7 +212,8 @@ export class TrafficLine {
   #secondAt(number: number): Second {
     const known = this.#seconds.get(number);
     if (known !== undefined) return known;
-    const second: Second = { answered: 0, failed: 0, retries: 0, longestMs: 0, durations: [], percentiles: undefined };
+    const second: Second =
+      { answered: 0, failed: 0, retries: 0, errors: 0, longestMs: 0, durations: [], percentiles: undefined };
     this.#seconds.set(number, second);
     return second;
   }

@@ -1,5 +1,6 @@
 // Summarizes the verdict of a drill (a chaos experiment) in a few sentences for the page. The report has the details.
 import type { DrillVerdict } from "@azimuth/drills/judge/drill-verdict.ts";
+import { endpointDownNote } from "@azimuth/drills/measure/outside-faults.ts";
 import { discardText } from "@azimuth/drills/measure/regions/show-write.ts";
 import { timesText } from "@azimuth/drills/spec/wording.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
@@ -36,6 +37,7 @@ export function findingsOf(verdict: DrillVerdict): readonly Finding[] {
   const longest = `, the slowest took ${durationText(longestMs)}`;
   return [
     ...reason,
+    ...verdict.notes.filter((note) => note === endpointDownNote).map((note) => finding("bad", note)),
     failed === 0
       ? finding("good", `None of ${calls} calls failed; ${retries}${longest}.`)
       : finding("bad", `${failed} of ${calls} calls failed after retries; ${retries}${longest}.`),

@@ -37,8 +37,8 @@ function scripted() {
     simulate: () => ({ result: (command = Promise.withResolvers()).promise, stop: () => {} }),
   });
   const run = async (name: string, result: CommandResult) => {
-    assert.equal(manager.start({ name, text: "" }).status, 200);
-    assert.equal(manager.start({ name: "b", text: "" }).status, 409);
+    assert.equal((await manager.start({ name, text: "" })).status, 200);
+    assert.equal((await manager.start({ name: "b", text: "" })).status, 409);
     command.resolve(result);
     await command.promise;
     const { reports, failed } = manager.view().body as ExperimentsView;
@@ -59,10 +59,10 @@ test("one experiment runs at a time, and the latest report of each stays within 
   assert.deepEqual(await run("b", report(33 << 20)), ["b4", undefined]);
 });
 
-test("a request needs a built-in name and a text of bounded length", async () => {
+test("a request needs a name and a text of bounded length", async () => {
   const { manager } = scripted();
   for (const body of [undefined, null, "a", { name: "a", text: 1 }, { name: "a", text: "#".repeat(16_001) }]) {
-    assert.deepEqual([manager.start(body).status, (await manager.form(body)).status], [400, 400]);
+    assert.deepEqual([(await manager.start(body)).status, (await manager.form(body)).status], [400, 400]);
   }
-  assert.equal(manager.start({ name: "c", text: "" }).status, 400);
+  assert.equal((await manager.start({ name: "", text: "" })).status, 400);
 });

@@ -126,3 +126,27 @@ test("the watch ends at an agent that supervises the console", async () => {
   await pass(5_000);
   assert.deepEqual(seen(), []);
 });
+
+test("a crash is one fault, even if the process is back before the next poll", async () => {
+  const { pass, set, seen } = setUp();
+  await pass(1_000);
+  set("node-2", { reply: { processes: [{ name: "node-2", state: "running", lastCrash: { at: 5, signal: "SIGKILL" } }] } });
+  await pass(5_000);
+  assert.deepEqual(seen(), [["node-2 crashed (not injected)", true, false]]);
+});
+
+test("a starved container is one fault however often it falls silent, and a busy one is none", async () => {
+  const { pass, set, seen } = setUp();
+  await pass(1_000);
+  for (let round = 1; round <= 4; round++) {
+    set("node-2", { mode: "silent" });
+    await pass(6_000);
+    set("node-2", { mode: "up", reply: { cpu: { cores: 0.015, throttledMs: round * 9_000 } } });
+    set("node-1", { reply: { cpu: { cores: 1, throttledMs: round * 9_000 } } });
+    await pass(3_000);
+  }
+  assert.deepEqual(seen(), [["node-2 was starved by its CPU limit (not injected)", false, false]]);
+  set("node-2", { reply: {} });
+  await pass(1_000);
+  assert.deepEqual(seen().map(([, hasEnded]) => hasEnded), [true]);
+});

@@ -135,7 +135,7 @@ test("the page draws a service's instances in their zones, and its users above t
 test("the page shows zones, nodes and partitions, and takes names as text", needsBrowser, async (context) => {
   const { page, errors } = await openPage(context);
   await page.waitForSelector(".zone");
-  assert.equal(await page.textContent("#summary"), "3 of 3 nodes are running; the one partition has a leader.");
+  assert.equal(await page.textContent("#summary"), "Requests succeed. 3 of 3 nodes are running; the one partition has a leader.");
   assert.equal(await page.locator(".zone").count(), 3);
   await page.click("#to-partitions");
   assert.equal(await page.textContent("#partitions .table-name"), "<img src=x onerror=alert(1)>");
@@ -149,7 +149,8 @@ test("a press on Kill kills, the page reports it, and the other buttons follow",
   await page.keyboard.press("Enter");
   await page.waitForSelector(".zone.down");
   assert.equal(states.get("node-2"), "killed");
-  assert.equal(await page.textContent("#summary"), "2 of 3 nodes are running; the one partition has a leader, and 1 is under-replicated.");
+  assert.equal(await page.textContent("#summary"),
+    "Requests succeed. 2 of 3 nodes are running; the one partition has a leader, and 1 is under-replicated.");
   await page.waitForSelector('[aria-label="Restart az-2"]:focus');
   assert.equal(await page.textContent(".zone.down .zone-head .status"), "down");
   assert.equal(await page.locator(".link-button.link-down").count(), 3);
@@ -168,11 +169,11 @@ test("a press on Cut off cuts the zone off, and one on Heal joins it again", nee
   assert.equal(await page.textContent(".zone.cut-off .process .status"), "cut off");
   assert.equal(await page.locator(".link-button.link-cut").count(), 3);
   assert.equal(await page.textContent("#summary"),
-    "3 of 3 nodes are running, az-2 is cut off; the one partition has a leader, and 1 is under-replicated.");
+    "Requests succeed. 3 of 3 nodes are running, az-2 is cut off; the one partition has a leader, and 1 is under-replicated.");
   assert.equal(await page.locator('[aria-label="Heal az-2"]:focus').count(), 1, "the same button is at hand");
   await page.click('[aria-label="Heal az-2"]');
   await page.waitForSelector(".zone.cut-off", { state: "detached" });
-  assert.equal(await page.textContent("#summary"), "3 of 3 nodes are running; the one partition has a leader.");
+  assert.equal(await page.textContent("#summary"), "Requests succeed. 3 of 3 nodes are running; the one partition has a leader.");
   assert.deepEqual(errors, []);
 });
 

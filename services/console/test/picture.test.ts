@@ -87,7 +87,7 @@ test("a zone that is late with its response is unknown, until a refusal or an ou
   const { status, ...rest } = now(shop, ["running", "unreachable", "running"]);
   const stateWith = (problem: string, outsideFaults: readonly OutsideFault[] = []) => {
     const picture = pictureOf({ ...rest, outsideFaults, status: { ...status, nodes: status.nodes.map((node) => ({ ...node, problem })) } });
-    return zoneState(picture.zones[1]!, linksOf(picture));
+    return zoneState(picture.zones[1]!);
   };
   const fault = { id: "1", cause: "no-response", processes: ["node-2"], sentence: "", since: 0, ended: null, hasRestarted: false } as const;
   assert.deepEqual([stateWith("timeout"), stateWith("ECONNREFUSED"), stateWith("timeout", [fault])], ["unknown", "down", "down"]);
@@ -122,7 +122,7 @@ test("a link is cut, impaired or down according to the faults and the processes 
 
 test("a zone whose nodes are all paused is shown as paused, not as down", () => {
   const picture = pictureOf(now(shop, ["paused", "killed", "running"]));
-  assert.deepEqual(picture.zones.map((zone) => zoneState(zone, linksOf(picture))), ["paused", "down", "up"]);
+  assert.deepEqual(picture.zones.map((zone) => zoneState(zone)), ["paused", "down", "up"]);
 });
 
 test("a silent agent is listed as a problem only if the diagram does not show its process as unreachable", () => {

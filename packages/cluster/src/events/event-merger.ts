@@ -9,6 +9,12 @@ export class EventMerger {
   readonly #cursorByNode = new Map<string, EventCursor>();
   #control = noCursor;
 
+  /** Continues after the events that an earlier merger has returned for a node. */
+  resume(node: string, { own, control }: BySequence<EventCursor>): void {
+    if (own.id !== "") this.#cursorByNode.set(node, own);
+    this.#control = control;
+  }
+
   cursorsOf(node: string): BySequence<EventCursor> {
     return { own: this.#cursorByNode.get(node) ?? noCursor, control: this.#control };
   }

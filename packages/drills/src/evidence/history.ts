@@ -14,6 +14,7 @@ import type { RegionsRecord } from "./replication-log.ts";
 import type { ServiceRecord } from "./service-record.ts";
 import type { Silence } from "./traffic/segments.ts";
 import type { TableDescription } from "./traffic/table-definitions.ts";
+import type { UnansweredCall } from "./traffic/unanswered-calls.ts";
 
 /** What the runner of a drill knows. */
 export interface DrillRecord {
@@ -35,6 +36,8 @@ export interface DrillRecord {
   /** Whether that reason is that the user has stopped the drill. */
   readonly isStopped?: boolean;
   readonly audit: LoadAudit | undefined;
+  /** The calls of the built-in load that got no response. */
+  readonly unanswered?: readonly UnansweredCall[];
   /** The results of the alarm assertions, which are checked while the drill runs. */
   readonly alarms?: readonly AssertionResult[];
   /** One untested result for each action of a template that could not be run. */

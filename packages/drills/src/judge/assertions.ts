@@ -55,6 +55,8 @@ export interface Unrecorded {
   readonly undecided: number;
   /** Whether all routers were gone at some time. */
   readonly isTotal: boolean;
+  /** Whether calls may have failed unseen, because the endpoint did not respond. */
+  readonly wasEndpointDown?: boolean;
   /** The longest time without a recorded success while one of them was gone. */
   readonly silenceMs: number;
   /** Whether traffic seems to have stopped, but may be going to a router that does not respond at the end. */
@@ -115,6 +117,9 @@ function checkErrors(percentMax: number, evidence: Evidence): AssertionResult {
   }
   const { routers = [], undecided = 0, isTotal = false } = evidence.unrecorded ?? {};
   if (result === "passed") {
+    if (evidence.unrecorded?.wasEndpointDown) {
+      return untested(name, 'no call was recorded while the endpoint was down; assert "outage"');
+    }
     if (isTotal) return untested(name, 'no call was recorded while all routers were down; assert "outage"');
     if (100 * (stats.failed + undecided) > percentMax * (stats.calls + undecided)) {
       return untested(name, `${undecided} calls failed, unless ${routers.join(" or ")} served their retries`);

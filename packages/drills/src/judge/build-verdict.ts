@@ -8,6 +8,7 @@ import { callsOf, isOfApplication, type Call } from "../evidence/traffic/calls.t
 import { segmentsOf, tableReplacements, type Silence } from "../evidence/traffic/segments.ts";
 import { defineTables } from "../evidence/traffic/table-definitions.ts";
 import { readTraffic, writing, type Traffic } from "../evidence/traffic/traffic.ts";
+import { recordsOfUnanswered } from "../evidence/traffic/unanswered-calls.ts";
 import { describeWrongChecksums } from "../evidence/traffic/wrong-checksums.ts";
 import { computeCallStats } from "../measure/calls/call-stats.ts";
 import { describeInvalidCalls } from "../measure/calls/invalid-calls.ts";
@@ -18,7 +19,8 @@ import type { Finding } from "../measure/findings/finding.ts";
 import { isIgnored } from "../measure/findings/group-findings.ts";
 import { checkGuarantees } from "../measure/guarantees/check-guarantees.ts";
 import {
-  describeOutsideLimits, effectsOf, gapsOfVanishedRouters, isEnvironment, isUndecided, longestSilenceIn, placeFaults,
+  describeOutsideLimits, effectsOf, endpointDownNote, findEndpointOutages, gapsOfVanishedRouters, isEnvironment,
+  isUndecided, longestSilenceIn, placeFaults,
 } from "../measure/outside-faults.ts";
 import { describeOverload } from "../measure/overload.ts";
 import { findRegionOutages, type RegionOutage } from "../measure/regions/region-outages.ts";
@@ -45,7 +47,6 @@ import { totalOf } from "./user-assertions.ts";
 export function buildVerdict(history: History): DrillVerdict {
   const run = { ...history, ...placeFaults(history.faults, history.times) };
   const { drill, log: traffic, events, application, seed, times, layout, readBack } = run;
-  const { faultsBegan } = times;
   const lost = gapsOfVanishedRouters(run.faults, [...traffic.gaps, ...traffic.openGaps]);
   const records = traffic.requests;
   const tolerances = new Tolerances();
@@ -54,18 +55,19 @@ export function buildVerdict(history: History): DrillVerdict {
   const regionOutages = findRegionOutages(run.faults, layout);
   const pooled = applicationCalls(run, records, tolerate);
   const decided = pooled.filter((call) => !isUndecided(call, lost, run.faults));
-  const calls = regional?.distinguish(decided) ?? decided;
+  const unanswered = applicationCalls(run, recordsOfUnanswered(run.unanswered ?? [], records), tolerate);
+  const calls = regional?.distinguish(decided) ?? [...decided, ...unanswered].sort((one, two) => one.began - two.began);
+  const endpointOutages = findEndpointOutages(run.faults, decided);
+  const unserved = [...traffic.unserved, ...endpointOutages];
   const hasFinished = application?.code === 0 && application.exitedAt !== null &&
-    (drill.mayExit === true || application.exitedAt < faultsBegan);
+    (drill.mayExit === true || application.exitedAt < times.faultsBegan);
   const expectsTraffic = run.faults.length > 0 && !hasFinished && (!run.isOpenEnded || drill.steadyMs > 0);
   const assertsRecovery = drill.assertions.some(({ kind }) => kind === "recovery");
   const measured = computeCallStats(
-    calls, times, [...traffic.unserved, ...regionOutages], expectsTraffic, assertsRecovery ? tolerate : undefined);
+    calls, times, [...unserved, ...regionOutages], expectsTraffic, assertsRecovery ? tolerate : undefined);
   const unrecorded = {
-    routers: [...new Set(lost.flatMap(({ router }) => router ?? []))], undecided: pooled.length - decided.length,
-    isTotal: lost.length > 0 && (traffic.unserved.length > 0 || traffic.isAllSilent),
-    silenceMs: longestSilenceIn(lost, calls, times),
-    hasHiddenLoss: traffic.silent.length > 0 && measured.trafficLosses.length > 0,
+    ...lostWithRouters(run, lost, calls), hasHiddenLoss: traffic.silent.length > 0 && measured.trafficLosses.length > 0,
+    undecided: pooled.length - decided.length, wasEndpointDown: endpointOutages.length > 0 && unanswered.length === 0,
   };
   const stats = unrecorded.hasHiddenLoss ? { ...measured, trafficLosses: [] } : measured;
   const resilience = measureResilience(calls, times, stats);
@@ -82,10 +84,11 @@ export function buildVerdict(history: History): DrillVerdict {
   const assertions = [...results.assertions, ...failuresFor(found, results)];
   // A fault has affected users' requests, or calls, or both.
   const touched = examination === unexamined && assertions.length === 0 ? []
-    : run.faults.map((_, at) => Math.max(users?.touched[at] ?? 0, examination.touched[at] ?? 0));
+    : run.faults.map((fault, at) => Math.max(users?.touched[at] ?? 0, (examination.touched[at] ?? 0) +
+      unanswered.filter(({ began, ended }) => ended >= fault.began && began <= fault.until).length));
   const faults = run.faults.map((each, at): InjectedFault => {
     const { fault, processes, began, ended } = each;
-    const outside = effectsOf(each, { faults: run.faults, calls, times, unserved: traffic.unserved });
+    const outside = effectsOf(each, { faults: run.faults, calls, times, unserved });
     const command = each.spec.kind === "command" && { isCommand: true as const };
     const attempts = examination.touched[at];
     const exposed = users && attempts !== undefined && { userRequests: users.touched[at] ?? 0, attempts };
@@ -102,7 +105,7 @@ export function buildVerdict(history: History): DrillVerdict {
     ...assertions.map(checkOf), ...noVerdict(examination.overload, "machine"),
     ...guarantees.map(({ result }): Check => ({ result: result === "violated" ? "failed" : "passed" })),
   ], drill.template === undefined ? "" : " --skip NAME leaves out an action or an alarm.");
-  const overload = hasFailedAssertion ? describeOverload(calls, faultsBegan) : undefined;
+  const overload = hasFailedAssertion ? describeOverload(calls, times.faultsBegan) : undefined;
   const problems = users && decision.outcome === "failed" ? findProblems(users, results, found) : [];
   const missingEvidence = decision.outcome === "none" ? undefined : findMissingEvidence(run, calls);
   return {
@@ -116,11 +119,19 @@ export function buildVerdict(history: History): DrillVerdict {
     ...(regions && { regions }), timeline: computeTimeline(calls, times), tolerances: tolerances.applied,
     notes: [
       ...run.notes, ...describeOutsideLimits(run.faults, lost, times, unrecorded.silenceMs, !!run.service?.calls[0]),
-      ...limitsOf(run, lost),
+      ...limitsOf(run, lost), ...unrecorded.wasEndpointDown ? [endpointDownNote] : [],
       ...describeInvalidCalls(calls), ...describeWrongChecksums(calls), ...users?.notes ?? [], ...notes,
-      ...tolerances.applied.map(describeTolerance),
-      ...(overload === undefined ? [] : [overload]),
+      ...tolerances.applied.map(describeTolerance), ...(overload === undefined ? [] : [overload]),
     ],
+  };
+}
+
+/** `lost` are the gaps of the routers that have vanished. */
+function lostWithRouters({ log, times }: History, lost: readonly Silence[], calls: readonly Call[]) {
+  return {
+    routers: [...new Set(lost.flatMap(({ router }) => router ?? []))],
+    isTotal: lost.length > 0 && (log.unserved.length > 0 || log.isAllSilent),
+    silenceMs: longestSilenceIn(lost, calls, times),
   };
 }
 
@@ -283,12 +294,14 @@ function describeOmittedPages(segments: readonly Traffic[]): readonly string[] {
 }
 
 /** `lost` are the gaps that have a note of their own. */
-function limitsOf({ log: traffic, faults, hasLostConsole }: History, lost: readonly Silence[]): readonly string[] {
+function limitsOf(history: History, lost: readonly Silence[]): readonly string[] {
+  const { log: traffic, faults, hasLostConsole, unanswered } = history;
+  const counted = unanswered?.length ? "only the load's calls in that time are" : "requests sent in that time are not";
   const { missed, hasDroppedBodies, silent, unserved } = traffic;
   const gaps = traffic.gaps.filter((gap) => !lost.includes(gap));
   const unservedMs = unserved.reduce((sum, { began, ended }) => sum + ended - began, 0);
   const limits: readonly (readonly [applies: boolean, note: string])[] = [
-    [unserved.length > 0, `No router ran for ${durationText(unservedMs)}: requests sent in that time are not counted.`],
+    [unserved.length > 0, `No router ran for ${durationText(unservedMs)}: ${counted} counted.`],
     [hasLostConsole, "The console did not respond for a time, so faults from outside may be missing."],
     [missed > 0, `${missed} requests exceeded the recording limit, and were not checked.`],
     [hasDroppedBodies, "The traffic exceeded the memory limit, so some requests were checked without their bodies."],

@@ -62,6 +62,20 @@ export function longestSilenceIn(lost: readonly Silence[], calls: readonly Call[
   }, 0);
 }
 
+export const endpointDownNote =
+  "Calls that were sent while the endpoint was down reached no router, and are not counted.";
+
+/** Returns, for each outside fault of the endpoint, its longest period in which no router completed a call. */
+export function findEndpointOutages(faults: readonly LoggedFault[], calls: readonly Call[]): readonly Silence[] {
+  return faults.filter(({ outside }) => outside?.cause === "endpoint").flatMap(({ began, ended }) => {
+    const served = calls.filter((call) => call.outcome === "completed" && call.ended > began && call.ended < ended)
+      .map((call) => call.ended).sort((one, other) => one - other);
+    const periods = [began, ...served].map((from, at) => ({ began: from, ended: served[at] ?? ended }));
+    // Calls throughout the fault show that only the console had lost the endpoint.
+    return periods.filter((period) => period.ended - period.began > (ended - began) / 2);
+  });
+}
+
 export interface EffectsEvidence {
   readonly faults: readonly LoggedFault[];
   readonly calls: readonly Call[];
@@ -71,18 +85,25 @@ export interface EffectsEvidence {
 
 /** Attributes to an outside fault the calls of its period. Returns undefined for an injected fault. */
 export function effectsOf(
-  { outside, began, ended }: LoggedFault, { faults, calls, times, unserved }: EffectsEvidence,
+  fault: LoggedFault, { faults, calls, times, unserved }: EffectsEvidence,
 ): OutsideEffects | undefined {
+  const { outside, began, ended } = fault;
   if (outside === undefined) return undefined;
-  const during = calls.filter((call) => call.ended >= began && call.began <= ended);
-  const next = faults.find((other) => other.began > ended)?.began ?? times.ended;
+  // No other fault can affect a call that does not get past the endpoint.
+  const blocked = outside.cause === "endpoint" ? [] : findEndpointOutages(faults, calls);
+  const isOwn = (period: Silence): boolean =>
+    !blocked.some((other) => period.ended >= other.began && period.began <= other.ended);
+  const during = calls.filter((call) => call.ended >= began && call.began <= ended && isOwn(call));
+  const next = faults.find((other) => other.began > began && other.until > ended)?.began ?? times.ended;
   const own = { ...times, faultsEnded: ended, ended: next };
   const { recoveryMs } = computeCallStats(calls.filter((call) => call.ended <= next), own, [], false);
-  const outages = findOutages(calls.filter((call) => call.began <= times.ended), unserved, { began, ended });
+  const ownCalls = calls.filter((call) => call.began <= times.ended && (call.outcome === "completed" || isOwn(call)));
+  const outages = findOutages(ownCalls, unserved.filter(isOwn), { began, ended });
+  const downMs = findEndpointOutages([fault], calls).map((period) => period.ended - period.began);
   return {
     ...outside, failed: during.filter(({ outcome }) => outcome === "failed").length,
     retried: during.filter(wasRetried).length,
-    outageMs: outages[0]?.ms ?? 0, recoveryMs: outside.hasEnded ? recoveryMs : null,
+    outageMs: Math.max(outages[0]?.ms ?? 0, ...downMs), recoveryMs: outside.hasEnded ? recoveryMs : null,
   };
 }
 

@@ -29,6 +29,9 @@ export function trafficTitle({ users }: DrillVerdict): string {
 
 export function touchedText({ touched, exposed, isCommand, outside, began, ended }: InjectedFault): string {
   if (touched === null) return "not checked";
+  if (outside?.cause === "endpoint" && outside.failed === 0 && outside.outageMs > 0) {
+    return `outage of ${durationText(outside.outageMs)}, in which no call reached a router`;
+  }
   if (touched === 0) return "affected no request";
   const counts = exposed === undefined ? [[touched, "request"]] as const
     : [[exposed.userRequests, "user request"], [exposed.attempts, "DynamoDB attempt"]] as const;
@@ -37,14 +40,19 @@ export function touchedText({ touched, exposed, isCommand, outside, began, ended
   if (isCommand) return `lasted for ${requests}; Azimuth cannot see whether it had an effect`;
   const affected = `affected ${requests}`;
   if (outside === undefined) return exposed === undefined ? affected : `${affected}, counting those that succeeded`;
-  const { hasEnded, hasRestarted, failed, retried, outageMs, recoveryMs } = outside;
-  const end = !hasEnded ? "had not ended" : hasRestarted ? "ended with a restart" : "ended without a restart";
+  const { failed, retried, outageMs, recoveryMs } = outside;
   return [
-    `${end} after ${durationText(ended - began)}`, affected,
+    `${endText(outside)} after ${durationText(ended - began)}`, affected,
     `${failed} ${failed === 1 ? "call" : "calls"} failed, ${retried} retried`,
     outageMs === 0 ? "no outage" : `outage of ${durationText(outageMs)}`,
     ...(recoveryMs === null ? [] : [`recovered ${durationText(recoveryMs)} after its end`]),
   ].join("; ");
+}
+
+function endText({ cause, hasEnded, hasRestarted }: NonNullable<InjectedFault["outside"]>): string {
+  if (!hasEnded) return "had not ended";
+  if (hasRestarted || cause === "crash") return "ended with a restart";
+  return cause === "no-response" || cause === "shutdown" ? "ended without a restart" : "ended";
 }
 
 /** States the basis of a verdict that passed or failed, for example "1 of 3 assertions failed". */

@@ -26,6 +26,7 @@ export interface OutsideDeps {
   readonly fetchJson: FetchJson;
   readonly runCommand: DrillDeps["runCommand"];
   readonly readCpu?: DrillDeps["readCpu"];
+  readonly onUnanswered?: DrillDeps["onUnanswered"];
   readonly listOutsideFaults?: DrillDeps["listOutsideFaults"];
 }
 

@@ -92,4 +92,13 @@ const resultsStyle = `
   .wide td { white-space: nowrap; }
   .wide tbody th { font-weight: 400; }
   .pairs a { display: inline-block; min-width: 1.5rem; line-height: 1.5rem; text-align: center; }
+  /* On a projector, and in the console's frame there, the first plots fit with their axes and legends. */
+  @media screen and (min-width: 44rem) and (max-height: 46rem) {
+    html { font-size: 87.5%; }
+    body { margin-top: 0; padding-top: .5rem; }
+    header, .summary { margin-block: 0 .4rem; }
+    h1 { margin: 0; font-size: 1.25rem; }
+    .summary p, .summary ul, .plot h3 { margin-block: .2rem; }
+    .plot > svg { max-height: 50vh; }
+  }
 `;

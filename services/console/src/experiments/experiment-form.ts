@@ -5,6 +5,8 @@ import { excessOfYaml } from "@azimuth/drills/spec/file/yaml-limits.ts";
 import { isMap, isNode, isSeq, parseDocument } from "yaml";
 
 export interface ExperimentForm {
+  /** The name and the description in the file; empty if it has none. */
+  readonly name: string;
   readonly question: string;
   readonly fields: readonly FormField[];
 }
@@ -24,7 +26,7 @@ const runFields = ["repeat", "seed", "duration", "steady", "recovery"];
 export function readForm(text: string): ExperimentForm {
   const document = excessOfYaml(text) === undefined ? parseDocument(text, { logLevel: "error" }) : undefined;
   const root = document?.errors.length === 0 ? document.contents : undefined;
-  if (!isMap(root)) return { question: "", fields: [] };
+  if (!isMap(root)) return { name: "", question: "", fields: [] };
   const varied = entriesOf(root.get("vary"));
   const variedPaths = new Set(varied.map(([name]) => keysOf(name).join(".")));
   const fixedAt = (...path: readonly (string | number)[]): readonly Entry[] =>
@@ -43,8 +45,12 @@ export function readForm(text: string): ExperimentForm {
     ...group("Table", fixedAt("table")), ...group("Values of the keys", fixedAt("keys")),
     ...group("Runs", entriesOf(root).filter(([name]) => runFields.includes(name))),
   ];
-  const question: unknown = root.get("description");
-  return { question: typeof question === "string" ? question : "", fields: fields.slice(0, fieldsMax) };
+  const textAt = (field: string): string => {
+    const value: unknown = root.get(field);
+    // The encoding replaces a lone surrogate, which no URL can hold.
+    return typeof value === "string" || typeof value === "number" ? Buffer.from(String(value)).toString() : "";
+  };
+  return { name: textAt("name"), question: textAt("description"), fields: fields.slice(0, fieldsMax) };
 }
 
 type Entry = readonly [name: string, node: unknown];

@@ -1,10 +1,12 @@
-// Serves the Experiments page. An experiment is the possibly edited file of a built-in one, and runs on a simulated
-// cluster. One runs at a time, for all visitors. The latest report under each built-in name is kept in memory.
+// Serves the Experiments page. An experiment is a built-in file or a user's own, and runs on a simulated cluster. One
+// runs at a time, for all visitors. The latest report under each name is kept.
 import { failure, type HttpReply } from "@azimuth/operator/http.ts";
+import { stringAt } from "@azimuth/operator/json-fields.ts";
+import type { HistoryStore } from "../history/history-store.ts";
 import type { ExperimentProgress } from "./command-protocol.ts";
 
 export interface ExperimentText {
-  /** The name of the built-in experiment from which the text is derived. */
+  /** The name in the file, or else the one in the request. */
   readonly name: string;
   readonly text: string;
 }
@@ -41,6 +43,13 @@ interface Report extends ExperimentText {
   readonly fileByExtension: ReadonlyMap<string, Uint8Array>;
 }
 
+interface SavedReport extends Omit<Report, "fileByExtension"> {
+  readonly files: readonly (readonly [extension: string, text: string])[];
+}
+
+const savedPrefix = "experiment-";
+const nameLengthMax = 200;
+const reportsMax = 100;
 const textLengthMax = 16_000;
 /** The size beyond which reports are dropped, oldest first. The latest one always stays. */
 const keptBytesMax = 32 * 2 ** 20;
@@ -61,9 +70,15 @@ export class ExperimentManager {
   #running: ExperimentsView["running"];
   #failed: ExperimentsView["failed"];
   #reports: readonly Report[] = [];
+  readonly #history: HistoryStore | undefined;
 
-  constructor(deps: ExperimentDeps | undefined) {
+  constructor(deps: ExperimentDeps | undefined, history?: HistoryStore) {
     this.#deps = deps;
+    this.#history = history;
+    history?.load<SavedReport>(savedPrefix, ({ files, ...report }) => {
+      const fileByExtension = new Map(files.map(([extension, text]) => [extension, Buffer.from(text)]));
+      this.#reports = [...this.#reports, { ...report, fileByExtension }];
+    });
   }
 
   async list(): Promise<HttpReply> {
@@ -85,13 +100,16 @@ export class ExperimentManager {
     return { status: 200, body: { running: this.#running, failed: this.#failed, reports } satisfies ExperimentsView };
   }
 
-  start(body: unknown): HttpReply {
+  async start(body: unknown): Promise<HttpReply> {
     const text = textOf(body);
     if (text === undefined) return failure(400, badText);
-    const { name } = body as ExperimentText;
-    if (!this.#deps?.builtIn().some((each) => each.name === name)) {
-      return failure(400, '"name" must be the name of a built-in experiment.');
+    const { readForm } = await import("./experiment-form.ts");
+    // The command says what is wrong with a file whose name cannot be read.
+    const name = readForm(text).name || (stringAt(body, "name") ?? "");
+    if (name === "" || name.length > nameLengthMax) {
+      return failure(400, `An experiment needs a "name" of at most ${nameLengthMax} characters.`);
     }
+    if (this.#deps === undefined) return failure(400, "This console runs no experiments.");
     if (this.#running !== undefined) return failure(409, `The experiment ${this.#running.name} is still running.`);
     this.#failed = undefined;
     this.#running = { name, text, finished: 0, planned: 0 };
@@ -123,7 +141,12 @@ export class ExperimentManager {
     const id = (this.#reports.at(-1)?.id ?? 0) + 1;
     const reports = this.#reports.filter(({ name }) => name !== experiment.name);
     reports.push({ ...experiment, id, fileByExtension: result.fileByExtension });
-    while (reports.length > 1 && bytesOf(reports) > keptBytesMax) reports.shift();
+    while (reports.length > reportsMax || (reports.length > 1 && bytesOf(reports) > keptBytesMax)) reports.shift();
+    this.#history?.save(savedPrefix + id, {
+      ...experiment, id,
+      files: [...result.fileByExtension].map(([extension, bytes]) => [extension, Buffer.from(bytes).toString()]),
+    } satisfies SavedReport);
+    for (const old of this.#reports) if (!reports.includes(old)) this.#history?.remove(savedPrefix + old.id);
     this.#reports = reports;
   }
 }

@@ -4,22 +4,26 @@
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";
+import { fieldOf, listAt, stringAt } from "@azimuth/operator/json-fields.ts";
 import {
   isRetryable, isThrottling, replicatedWriteConflict, sendSigned, type Service,
 } from "@azimuth/operator/signed-client.ts";
 import { sleep } from "@azimuth/harness/sleep.ts";
+import type { UnansweredCall } from "../../evidence/traffic/unanswered-calls.ts";
 
 export interface ServiceDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly fetchJson: FetchJson;
+  /** Receives each call that has failed without any response. */
+  readonly onUnanswered?: ((call: UnansweredCall) => void) | undefined;
 }
 
 export type Answer =
   | { readonly kind: "ok"; readonly body: Readonly<Record<string, unknown>> }
   | { readonly kind: "refused"; readonly error: string; readonly message: string; readonly body: unknown }
   /** The call failed after retries. It may have been executed. */
-  | { readonly kind: "failed"; readonly reason: string };
+  | { readonly kind: "failed"; readonly reason: string; readonly isUnanswered?: true };
 
 /** Chooses the region of each attempt, for a client that fails over. */
 export interface Route {
@@ -82,7 +86,9 @@ export class ServiceClient {
     const { clock, random } = this.#deps;
     const invocation = Buffer.from(random.bytes(16)).toString("hex");
     const { retries, backoffMs, onFailure } = this.#policy;
+    const began = clock.wallNow();
     let failure = "";
+    let hasResponse = false;
     for (let attempt = 1; attempt <= retries + 1; attempt++) {
       if (attempt > 1) {
         const base = isThrottling(failure) ? throttledBackoffFactor * backoffMs : backoffMs;
@@ -94,7 +100,14 @@ export class ServiceClient {
       route?.report(region, answer.kind === "failed" && !answer.reason.startsWith(replicatedWriteConflict));
       if (answer.kind !== "failed") return answer;
       failure = answer.reason;
+      hasResponse ||= answer.isUnanswered !== true;
       onFailure?.(failure);
+    }
+    if (!hasResponse) {
+      this.#deps.onUnanswered?.({
+        invocation, operation, began, ended: clock.wallNow(), attempts: retries + 1, tables: tablesIn(input),
+        client: `azimuth-drill ${this.name}`,
+      });
     }
     return { kind: "failed", reason: failure };
   }
@@ -116,10 +129,16 @@ export class ServiceClient {
       headers: { "amz-sdk-request": `attempt=${attempt}; max=${this.#policy.retries + 1}` },
       now: clock.wallNow(), timeoutMs: Math.min(this.#timeoutMs, route?.timeoutMs ?? Infinity),
     });
-    if (result.kind === "unreachable") return { kind: "failed", reason: result.reason };
+    if (result.kind === "unreachable") return { kind: "failed", reason: result.reason, isUnanswered: true };
     if (result.kind === "ok") return { kind: "ok", body: result.body as Readonly<Record<string, unknown>> };
     const { type: error, message, body } = result;
     if (isRetryable(result)) return { kind: "failed", reason: `${error}: ${message}` };
     return { kind: "refused", error, message, body };
   }
+}
+
+function tablesIn(input: object): readonly string[] {
+  const actions = listAt(input, "TransactItems").flatMap((item) => Object.values(item as object) as unknown[]);
+  const named = [input, ...actions].flatMap((each) => stringAt(each, "TableName") ?? []);
+  return [...new Set([...named, ...Object.keys(fieldOf(input, "RequestItems") ?? {})])];
 }

@@ -3,8 +3,8 @@
 // cluster, and so are outside faults, which Azimuth did not inject.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { CurrentFault } from "@azimuth/faults/fault.ts";
-import { describeFault } from "@azimuth/faults/fault-names.ts";
-import type { OutsideFault } from "@azimuth/faults/outside-fault.ts";
+import { describeFault, withKnownStart, type PolledFault } from "@azimuth/faults/fault-names.ts";
+import { stopsProcesses, type OutsideFault } from "@azimuth/faults/outside-fault.ts";
 import { affects } from "@azimuth/zonal-service/instances/conditions.ts";
 import type { Placement } from "@azimuth/zonal-service/instances/placement.ts";
 import type { LoggedFault } from "../../evidence/logged-fault.ts";
@@ -25,6 +25,7 @@ export class FaultLog {
   readonly #outsideById = new Map<string, LoggedFault>();
   readonly #began: number;
   #polledAt: number;
+  #polled: readonly PolledFault[] = [];
   /** Whether a poll of the outside faults has failed, so that some may be missing. */
   hasLostConsole = false;
   /** The instances of the drill's service, which polled faults also affect. */
@@ -82,7 +83,9 @@ export class FaultLog {
   async #pollInjected(): Promise<void> {
     const [before, now] = [this.#polledAt, this.#clock.wallNow()];
     this.#polledAt = now;
-    const current = (await this.#deps.listFaults()).filter(({ id }) => !this.#own.has(id));
+    const current = (await this.#deps.listFaults()).filter(({ id }) => !this.#own.has(id))
+      .map((fault) => withKnownStart(fault, this.#polled));
+    this.#polled = current;
     for (const [key, known] of this.#others) {
       if (known.until > now && !current.some((fault) => keyOf(fault) === key)) {
         this.#others.set(key, { ...known, until: now });
@@ -96,7 +99,8 @@ export class FaultLog {
       const began = known?.began ?? Math.min(now, Math.max(before, since));
       const instances = this.placements.filter((placement) => affects(spec, placement)).map(({ name }) => name);
       this.#others.set(keyOf(each), {
-        fault: describeFault(spec), spec, processes: processes.filter((name) => !instances.includes(name)),
+        fault: describeFault(spec), spec,
+        processes: [...new Set([...known?.processes ?? [], ...processes])].filter((name) => !instances.includes(name)),
         ...(instances.length > 0 && { instances }), began, ended: now, until: Infinity,
       });
     }
@@ -107,7 +111,8 @@ export class FaultLog {
 function loggedOutside(fault: OutsideFault, now: number, aheadMs: number): LoggedFault {
   const { sentence, cause, processes, since, ended, hasRestarted, zone } = fault;
   return {
-    fault: sentence, spec: { kind: "kill", target: processes.join() }, processes, isOptional: true,
+    fault: sentence, processes, isOptional: true,
+    spec: { kind: stopsProcesses(fault) ? "kill" : "cut", target: processes.join() },
     began: since - aheadMs, ended: (ended ?? now) - aheadMs, until: (ended ?? Infinity) - aheadMs,
     outside: { cause, hasEnded: ended !== null, hasRestarted, ...(zone && { zone }) },
   };

@@ -23,6 +23,7 @@ import type { History } from "../../evidence/history.ts";
 import { stoppedText, type NoVerdict } from "../../evidence/no-verdict.ts";
 import { callsOf, isOfApplication } from "../../evidence/traffic/calls.ts";
 import { inferRetries } from "../../evidence/traffic/inferred-retries.ts";
+import type { UnansweredCall } from "../../evidence/traffic/unanswered-calls.ts";
 import { buildVerdict } from "../../judge/build-verdict.ts";
 import type { DrillVerdict } from "../../judge/drill-verdict.ts";
 import { findUnsteadyCalls } from "../../measure/overload.ts";
@@ -88,6 +89,7 @@ const healAfterMs = 250;
 const slowHealMs = 3_000;
 /** How long a drill waits for the end of an outside fault, such as the return of a deleted pod. */
 const outsideFaultMsMax = 60_000;
+const unansweredCallsMax = 100_000;
 const progressEveryMs = 1_000;
 const steadyCheckEveryMs = 500;
 /** The calls are checked at the end of the steady state, and in a long one also at this check. */
@@ -125,6 +127,7 @@ class DrillRun {
   /** Ends the faults early. Unlike `ending`, it leaves the recovery and the verdict to follow. */
   readonly #faultsEnding = new Ending();
   readonly #notes: string[] = [];
+  readonly #unanswered: UnansweredCall[] = [];
   readonly #untestedActions: AssertionResult[] = [];
   readonly events: TimedEvent[] = [];
   readonly stepTimes = new Map<number, StepTimes>();
@@ -213,7 +216,7 @@ class DrillRun {
       drill: { ...this.#drill, ...(traffic && { traffic: withoutCredentials(traffic) }) },
       service, limitedBy: this.#limitedBy, scope: this.#drill.service === undefined ? "calls" : "users",
       faults: this.#faults.faults, why, application, seed: this.seed, overloads: this.#machine?.overloads,
-      isStopped: why !== undefined && !hasOwnReason && this.#injectionError === undefined,
+      isStopped: why !== undefined && !hasOwnReason && this.#injectionError === undefined, unanswered: this.#unanswered,
       isOpenEnded: this.#options.meanwhile !== undefined, needsFault: this.#options.needsFault,
       hasLostConsole: this.#faults.hasLostConsole, events: this.events, notes: this.#notes, alarms,
       untestedActions: this.#untestedActions, capacity, audit: why === undefined ? await load?.audit() : undefined,
@@ -268,7 +271,8 @@ class DrillRun {
     await this.#traffic.begin();
     if (this.ending.isOver) return undefined;
     if (own !== undefined && traffic !== undefined) return this.#startService(own, traffic);
-    if (run === undefined) return load && startLoad(this.#deps, service, load, this.seed, plan);
+    const onUnanswered = (call: UnansweredCall): void => this.#noteUnanswered(call);
+    if (run === undefined) return load && startLoad({ ...this.#deps, onUnanswered }, service, load, this.seed, plan);
     this.#application = new Application(clock, startApplication, run, (message) => this.#emitNote(message));
     await this.#application.untilFirstRequest(async () => {
       await this.#traffic.read();
@@ -276,6 +280,12 @@ class DrillRun {
     }, firstRequestMsMax, this.ending);
     await this.#keepRequests();
     return undefined;
+  }
+
+  #noteUnanswered(call: UnansweredCall): void {
+    // The outage of a region is measured by its fault.
+    if (!this.#hasRegions && this.#unanswered.length < unansweredCallsMax) this.#unanswered.push(call);
+    this.#deps.onUnanswered?.(call);
   }
 
   async #startService(service: ServiceSpec, traffic: TrafficSpec): Promise<undefined> {

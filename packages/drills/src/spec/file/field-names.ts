@@ -3,7 +3,7 @@
 /** The labels of the fields whose names do not explain them. */
 const labelByName = new Map([
   ["kv", "requests per second"], ["for", "duration"], ["at", "start"], ["put", "puts per second"],
-  ["update", "updates per second"], ["get", "gets per second"], ["query", "queries per second"],
+  ["update", "updates per second"], ["get", "gets per second"], ["query", "queries per second"], ["ms", "milliseconds"],
 ]);
 
 /**

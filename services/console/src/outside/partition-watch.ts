@@ -1,0 +1,93 @@
+// Detects network partitions that were not injected. The console has its own route to each zone, so the evidence is the
+// connections that running processes have lost to each other. They notice them one by one, over up to 20 seconds, so a
+// fault takes in further connections, and its description follows.
+//
+// A connection does not count while another fault explains it, or while its ends may still be reconnecting after one.
+import type { CurrentFault } from "@azimuth/faults/fault.ts";
+import { isNetworkFault } from "@azimuth/faults/fault-names.ts";
+import type { OutsideFault } from "@azimuth/faults/outside-fault.ts";
+import type { BrokenLink, ClusterStatus } from "@azimuth/operator/cluster-status.ts";
+import { defaultTransportLimits } from "@azimuth/rpc/limits.ts";
+import type { OutsideFaultLog } from "../outside-fault-log.ts";
+import { explainLinks, type Ends, type Place } from "./explain-links.ts";
+
+/** A status makes a process reopen its lost connections, so one that is merely unused is open again by then. */
+const confirmationMs = 1_500;
+/** The time that a process may need to reconnect, with a name lookup and a connection attempt that both time out. */
+const reconnectMsMax = 15_000;
+/** The largest difference between the starts of the parts of one fault. */
+const togetherMs = 5_000;
+const { silenceMsMax } = defaultTransportLimits;
+
+export class PartitionWatch {
+  readonly #log: OutsideFaultLog;
+  readonly #linksById = new Map<string, readonly Ends[]>();
+  /** The last time at which another fault explained the lost connections of each process. */
+  readonly #excusedAtByName = new Map<string, number>();
+  /** The time of the first status that had each of the broken connections. */
+  #seenAtByLink = new Map<string, number>();
+
+  constructor(log: OutsideFaultLog) {
+    this.#log = log;
+  }
+
+  observe(status: ClusterStatus, injected: readonly CurrentFault[]): void {
+    const { at, nodes, routers, brokenLinks = [] } = status;
+    const running = [...nodes, ...routers].filter(({ state }) => state === "running");
+    this.#noteExcuses(status, injected);
+    const seenAt = (ends: Ends): number => this.#seenAtByLink.get(ends.join()) ?? at;
+    this.#seenAtByLink = new Map(brokenLinks.map(({ ends }) => [ends.join(), seenAt(ends)]));
+    const unexplained = brokenLinks.filter((link) => !this.#isExcused(link, at))
+      .filter(({ ends, lostMs }) => Math.min(lostMs, at - seenAt(ends)) >= confirmationMs);
+    for (const { ends, lostMs } of unexplained.toSorted((one, other) => other.lostMs - one.lostMs)) {
+      // On an overloaded machine a single connection can take several attempts.
+      if (brokenLinks.length === 1 && lostMs < reconnectMsMax) continue;
+      this.#add(ends, at - lostMs - silenceMsMax, running);
+    }
+    const isRunning = (name: string): boolean => running.some((process) => process.name === name);
+    for (const fault of this.#log.activeOf("partition")) {
+      const links = this.#linksById.get(fault.id);
+      // A process that is down says nothing about its network.
+      const isKnown = links?.some((ends) => ends.every(isRunning)) ?? fault.processes.some(isRunning);
+      const isBroken = links?.some((ends) => this.#seenAtByLink.has(ends.join())) ??
+        brokenLinks.some(({ ends }) => ends.some((name) => fault.processes.includes(name)));
+      if (!isKnown || isBroken) continue;
+      this.#log.put({ ...fault, ended: at });
+      this.#linksById.delete(fault.id);
+      for (const name of fault.processes) this.#excusedAtByName.set(name, at);
+    }
+  }
+
+  #noteExcuses({ at, nodes, routers }: ClusterStatus, injected: readonly CurrentFault[]): void {
+    const targets = injected.filter(({ fault }) => isNetworkFault(fault.kind)).flatMap(({ processes }) => processes);
+    for (const { name, state, since } of [...nodes, ...routers]) {
+      const isExcused = state !== "running" || targets.includes(name) || this.#log.causeOf(name) !== undefined;
+      const known = this.#excusedAtByName.get(name) ?? at;
+      this.#excusedAtByName.set(name, isExcused ? at : Math.max(known, since ?? -Infinity));
+    }
+  }
+
+  #isExcused({ ends, lostMs }: BrokenLink, at: number): boolean {
+    const excusedAt = Math.max(...ends.map((name) => this.#excusedAtByName.get(name) ?? -Infinity));
+    return at - lostMs <= excusedAt + 2 * silenceMsMax && at < excusedAt + reconnectMsMax;
+  }
+
+  #add(ends: Ends, since: number, running: readonly Place[]): void {
+    if ([...this.#linksById.values()].flat().some((known) => known.join() === ends.join())) return;
+    const covers = ({ id, processes }: OutsideFault): boolean => {
+      const links = this.#linksById.get(id);
+      // The connections of a fault that an earlier console has saved are not known.
+      return links ? explainLinks(links, running).covers(ends) : ends.some((name) => processes.includes(name));
+    };
+    const active = this.#log.activeOf("partition");
+    const known = active.find(covers) ?? active.find((fault) => Math.abs(fault.since - since) <= togetherMs);
+    const id = known?.id ?? `partition ${ends.join(" ")} ${since}`;
+    const links = [...this.#linksById.get(id) ?? [], ends];
+    this.#linksById.set(id, links);
+    const { text, processes, zone } = explainLinks(links, running);
+    this.#log.put({
+      id, cause: "partition", processes, ...(zone !== undefined && { zone }), sentence: `${text} (not injected)`,
+      since: known?.since ?? since, ended: null, hasRestarted: false,
+    });
+  }
+}

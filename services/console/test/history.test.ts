@@ -1,0 +1,86 @@
+// Tests that a console on the folder of an earlier one has its timeline and its reports.
+import assert from "node:assert/strict";
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { test, type TestContext } from "node:test";
+import { silentLogger } from "@azimuth/foundation/logger.ts";
+import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
+import { createSeededRandom } from "@azimuth/foundation/random.ts";
+import type { FetchJson } from "@azimuth/operator/http.ts";
+import { parseMembers } from "@azimuth/operator/members.ts";
+import type { ClusterHistory } from "../src/cluster-watch.ts";
+import { createConsole } from "../src/console.ts";
+import { openHistoryStore } from "../src/history/real-history-store.ts";
+
+function setUp(context: TestContext) {
+  const folder = mkdtempSync(join(tmpdir(), "azimuth-history-"));
+  context.after(() => rmSync(folder, { recursive: true }));
+  const clock = new ManualClock();
+  const now = clock.wallNow();
+  const warnings: string[] = [];
+  const fetchJson: FetchJson = async (url) => {
+    const { pathname, searchParams } = new URL(url);
+    const event = { kind: "table", cause: "created", table: "T", at: now, sentence: "T was created" };
+    const successes = searchParams.get("after") === "1" ? [] : [{ userAgent: "sdk", agesMs: [5_000], durationsUs: [900] }];
+    const body = {
+      "/faults": { faults: [{ id: "1", fault: { kind: "cut", target: "az-1" }, processes: ["n"], since: now, until: null }] },
+      "/events": { own: { id: "run", events: [{ number: 1, event }] }, control: { id: "", events: [] } },
+      "/requests": { router: "r", run: "1", now, requests: [], last: 1, successes },
+    }[pathname];
+    return { kind: "reply", status: 200, body: body ?? {} };
+  };
+  const start = () => {
+    const stopping = new AbortController();
+    const handler = createConsole({
+      clock, fetchJson, random: createSeededRandom(1), builtInDrills: () => [], metrics: async () => "", pageFile: () => undefined,
+      background: { log: silentLogger, signal: stopping.signal },
+      history: openHistoryStore(folder, { warn: (message) => void warnings.push(message) }),
+      experiments: {
+        builtIn: () => [{ name: "failover", text: "" }],
+        simulate: (text) =>
+          ({ stop() {}, result: Promise.resolve({ kind: "report", fileByExtension: new Map([["html", Buffer.from(text)]]) }) }),
+      },
+    }, {
+      cluster: "c", nodes: parseMembers("n=az-1=n:1"), routers: parseMembers("r==r:1"), agents: ["a:1"], timeoutMs: 1, actionTimeoutMs: 1,
+    });
+    const api = async (path: string, body?: object) =>
+      (await handler({ method: body ? "POST" : "GET", path: `/api/${path}`, headers: {}, body })).body;
+    return { api, stop: () => stopping.abort() };
+  };
+  return { folder, warnings, start };
+}
+
+test("the next console has each fault, event and request once, and the reports", async (context) => {
+  const { start, warnings } = setUp(context);
+  const first = start();
+  await first.api("drills/progress", { id: "cli-1", name: "mine", began: 1, outcome: "passed" });
+  await first.api("drills/upload", { id: "cli-1", offset: 0, length: 6, text: "report" });
+  const before = await first.api("history") as ClusterHistory;
+  assert.deepEqual([before.faults.length, before.events.length, before.traffic.length], [1, 2, 1]);
+  first.stop();
+  const second = start();
+  assert.deepEqual(await second.api("history"), before);
+  assert.deepEqual([await second.api("drills/report/cli-1"), warnings], ["report", []]);
+});
+
+test("an experiment's report is kept under the name in its file, and replaces no other", async (context) => {
+  const { start, folder } = setUp(context);
+  const first = start();
+  for (const text of ["name: failover", "name: ../größe", "\uFEFFname: ../größe\r\nrepeat: 2"]) {
+    await first.api("experiments", { name: "failover", text });
+  }
+  assert.deepEqual(readdirSync(folder).toSorted(), ["experiment-1.json", "experiment-3.json"]);
+  const { api } = start();
+  assert.equal(String(await api("experiments/report/1.html")), "name: failover");
+  assert.match(String(await api("experiments/report/3.html")), /größe\s+repeat: 2/);
+});
+
+test("a damaged file is logged, and the console starts without it", async (context) => {
+  const { start, folder, warnings } = setUp(context);
+  writeFileSync(join(folder, "timeline.json"), '{"version":1,"number":1,"document":{}}');
+  writeFileSync(join(folder, "drill-cli-1.json"), '{"vers');
+  const { api } = start();
+  const { faults } = await api("history") as ClusterHistory;
+  assert.deepEqual([await api("drills/runs"), faults.length, warnings.length], [{ runs: [] }, 1, 2]);
+});

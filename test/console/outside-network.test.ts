@@ -1,0 +1,83 @@
+// Tests the detection of network partitions and of a dead endpoint, and the lines that the console logs.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { setImmediate as turn } from "node:timers/promises";
+import type { ClusterEvent } from "@azimuth/cluster/events/cluster-event.ts";
+import type { CurrentFault } from "@azimuth/faults/fault.ts";
+import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
+import type { FetchJson } from "@azimuth/operator/http.ts";
+import { parseMembers } from "@azimuth/operator/members.ts";
+import { isolated, modelStatus, type Damage } from "../../packages/operator/test/model-cluster.ts";
+import { ClusterLogger } from "@azimuth/console/health/cluster-logger.ts";
+import { FaultHistoryReader } from "@azimuth/console/fault-history.ts";
+import { OutsideFaultLog } from "@azimuth/console/outside-fault-log.ts";
+import { EndpointWatch } from "@azimuth/console/outside/endpoint-watch.ts";
+import { PartitionWatch } from "@azimuth/console/outside/partition-watch.ts";
+
+/** Breaks links from second 30 to second 60. The routers notice it after 3 s, and the nodes after 20 s. */
+async function partitionsAfter(damage: Damage, injected: readonly CurrentFault[] = []) {
+  const log = new OutsideFaultLog([]);
+  const watch = new PartitionWatch(log);
+  for (let at = 0; at <= 70_000; at += 1_000) {
+    const broken = at >= 33_000 && at < 60_000 ? damage.broken : [];
+    watch.observe(await modelStatus({ ...damage, broken, at, lostMs: at - 33_000, isIdle: at < 50_000 }), at < 58_000 ? injected : []);
+  }
+  return log.faults.map(({ sentence, since, ended }) => [sentence.replace(" (not injected)", ""), since, ended]);
+}
+
+test("a partition is one fault, named after its smallest side, although the processes notice it one by one", async () => {
+  for (const nodeCount of [3, 6] as const) {
+    for (const [broken, sentence] of [
+      [isolated("az-2"), "az-2 was cut off from az-1 and az-3"], [isolated("node-1"), "node-1 was cut off from az-2 and az-3"],
+      [isolated("router-3"), "router-3 was cut off from az-1 and az-2"], [[["az-1", "az-3"]], "The link between az-1 and az-3 was cut"],
+      [[...isolated("az-1"), ...isolated("az-2")], "The network was partitioned between az-1, az-2 and az-3"],
+    ] as const) assert.deepEqual(await partitionsAfter({ nodeCount, broken }), [[sentence, 30_000, 60_000]]);
+  }
+});
+
+test("the connections that a dead process or an injected fault has broken are no partition", async () => {
+  assert.deepEqual(await partitionsAfter({ down: ["node-1", "router-2"] }), []);
+  const loss = { id: "1", fault: { kind: "loss", target: "node-1", percent: 100 }, processes: ["node-1"], since: 0, until: null } as const;
+  assert.deepEqual(await partitionsAfter({ broken: isolated("node-1") }, [loss]), []);
+});
+
+test("a silent endpoint is a fault, unless it is still starting or has no router", async () => {
+  const [clock, faults] = [new ManualClock(), new OutsideFaultLog([])];
+  let down: readonly string[] = [];
+  const fetchJson: FetchJson = async (url) =>
+    (down.includes(new URL(url).hostname) ? { kind: "unreachable", reason: "ECONNREFUSED" } : { kind: "reply", status: 200, body: "" });
+  const endpoint = { url: "http://balancer", routers: parseMembers("r==r:1"), timeoutMs: 2_000 };
+  const watch = new EndpointWatch({ clock, fetchJson, faults }, endpoint);
+  watch.start({ unexpected: (_, error) => assert.fail(String(error)) }, new AbortController().signal);
+  for (down of [["balancer"], [], ["balancer", "r"], [], ["balancer"], []]) {
+    for (let step = 0; step < 20; step++) await turn(clock.advance(500));
+    assert.equal(watch.health.silence, down.length > 0 ? "ECONNREFUSED" : undefined);
+  }
+  const zero = clock.wallNow() - 60_000;
+  assert.deepEqual(faults.faults.map(({ cause, since, ended }) => [cause, since - zero, ended! - zero]), [["endpoint", 40_500, 50_500]]);
+});
+
+test("a fault keeps its start while its agents begin and end their parts", async () => {
+  let having: readonly string[] = [];
+  const reader = new FaultHistoryReader(async (url) => {
+    const { hostname } = new URL(url);
+    const part = { id: "cut", fault: { kind: "cut" }, processes: [hostname], since: hostname === "a" ? 10 : 20, until: null };
+    return { kind: "reply", status: 200, body: { faults: having.includes(hostname) ? [part] : [] } };
+  }, { agents: ["a:1", "b:1"], nodes: [], routers: [], timeoutMs: 1 });
+  for (having of [["b"], ["a", "b"], ["a", "b"], ["a"]]) assert.deepEqual((await reader.active()).map(({ since }) => since), [20]);
+});
+
+test("the log has one line for a death, a return, a degraded node and a wave of elections", async () => {
+  const lines: string[] = [];
+  const logger = new ClusterLogger({ warn: (message) => void lines.push(message) });
+  const fault = { id: "1", cause: "no-response", processes: ["node-2"], sentence: "", since: 1, ended: null, hasRestarted: false } as const;
+  logger.observe(await modelStatus({ down: ["node-3"] }), []);
+  logger.observe(await modelStatus({ hidden: ["node-1"] }), []);
+  for (const at of [2, 3]) logger.observe(await modelStatus({ at, down: ["node-2"] }), [fault]);
+  for (const at of [5, 6]) logger.observe(await modelStatus({ at }), [{ ...fault, ended: 4 }]);
+  const election = (at: number, previous: string | null) => ({ kind: "election", at, previous, node: "node-1" }) as ClusterEvent;
+  logger.takeEvents([election(0, null), election(0, "node-2"), election(500, "node-2")], 1_000);
+  logger.takeEvents([election(2_000, "node-2"), { kind: "health", sentence: "node-5 is degraded" } as ClusterEvent], 3_000);
+  for (const now of [7_000, 9_000]) logger.takeEvents([], now);
+  assert.deepEqual(lines, ["node-2 is down", "node-2 is back", "node-5 is degraded", "3 elections in 2 s"]);
+});

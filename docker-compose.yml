@@ -116,48 +116,48 @@ services:
     depends_on: []
     command: >-
       services/host-agent/src/main.ts --name node-1 --zone az-1 --kind storage-node --listen 0.0.0.0:7300
-      --admin 127.0.0.1:7201 -- deploy/entrypoint services/storage-node/src/main.ts --name node-1
-      --zone az-1 --listen 0.0.0.0:7101 --advertise node-1:7101 --data /data/node --http 0.0.0.0:7201
+      --admin 127.0.0.1:7201 --restart on-crash -- deploy/entrypoint services/storage-node/src/main.ts
+      --name node-1 --zone az-1 --listen 0.0.0.0:7101 --advertise node-1:7101 --data /data/node --http 0.0.0.0:7201
     volumes: ["node-1:/data", "archive:/archive", "tls:/tls"]
     networks: [az-1, backbone]
   node-2:
     <<: *node
     command: >-
       services/host-agent/src/main.ts --name node-2 --zone az-2 --kind storage-node --listen 0.0.0.0:7300
-      --admin 127.0.0.1:7201 -- deploy/entrypoint services/storage-node/src/main.ts --name node-2
-      --zone az-2 --listen 0.0.0.0:7101 --advertise node-2:7101 --data /data/node --http 0.0.0.0:7201
+      --admin 127.0.0.1:7201 --restart on-crash -- deploy/entrypoint services/storage-node/src/main.ts
+      --name node-2 --zone az-2 --listen 0.0.0.0:7101 --advertise node-2:7101 --data /data/node --http 0.0.0.0:7201
     volumes: ["node-2:/data", "archive:/archive", "tls:/tls"]
     networks: [az-2, backbone]
   node-3:
     <<: *node
     command: >-
       services/host-agent/src/main.ts --name node-3 --zone az-3 --kind storage-node --listen 0.0.0.0:7300
-      --admin 127.0.0.1:7201 -- deploy/entrypoint services/storage-node/src/main.ts --name node-3
-      --zone az-3 --listen 0.0.0.0:7101 --advertise node-3:7101 --data /data/node --http 0.0.0.0:7201
+      --admin 127.0.0.1:7201 --restart on-crash -- deploy/entrypoint services/storage-node/src/main.ts
+      --name node-3 --zone az-3 --listen 0.0.0.0:7101 --advertise node-3:7101 --data /data/node --http 0.0.0.0:7201
     volumes: ["node-3:/data", "archive:/archive", "tls:/tls"]
     networks: [az-3, backbone]
   node-4:
     <<: *node
     command: >-
       services/host-agent/src/main.ts --name node-4 --zone az-1 --kind storage-node --listen 0.0.0.0:7300
-      --admin 127.0.0.1:7201 -- deploy/entrypoint services/storage-node/src/main.ts --name node-4
-      --zone az-1 --listen 0.0.0.0:7101 --advertise node-4:7101 --data /data/node --http 0.0.0.0:7201
+      --admin 127.0.0.1:7201 --restart on-crash -- deploy/entrypoint services/storage-node/src/main.ts
+      --name node-4 --zone az-1 --listen 0.0.0.0:7101 --advertise node-4:7101 --data /data/node --http 0.0.0.0:7201
     volumes: ["node-4:/data", "archive:/archive", "tls:/tls"]
     networks: [az-1, backbone]
   node-5:
     <<: *node
     command: >-
       services/host-agent/src/main.ts --name node-5 --zone az-2 --kind storage-node --listen 0.0.0.0:7300
-      --admin 127.0.0.1:7201 -- deploy/entrypoint services/storage-node/src/main.ts --name node-5
-      --zone az-2 --listen 0.0.0.0:7101 --advertise node-5:7101 --data /data/node --http 0.0.0.0:7201
+      --admin 127.0.0.1:7201 --restart on-crash -- deploy/entrypoint services/storage-node/src/main.ts
+      --name node-5 --zone az-2 --listen 0.0.0.0:7101 --advertise node-5:7101 --data /data/node --http 0.0.0.0:7201
     volumes: ["node-5:/data", "archive:/archive", "tls:/tls"]
     networks: [az-2, backbone]
   node-6:
     <<: *node
     command: >-
       services/host-agent/src/main.ts --name node-6 --zone az-3 --kind storage-node --listen 0.0.0.0:7300
-      --admin 127.0.0.1:7201 -- deploy/entrypoint services/storage-node/src/main.ts --name node-6
-      --zone az-3 --listen 0.0.0.0:7101 --advertise node-6:7101 --data /data/node --http 0.0.0.0:7201
+      --admin 127.0.0.1:7201 --restart on-crash -- deploy/entrypoint services/storage-node/src/main.ts
+      --name node-6 --zone az-3 --listen 0.0.0.0:7101 --advertise node-6:7101 --data /data/node --http 0.0.0.0:7201
     volumes: ["node-6:/data", "archive:/archive", "tls:/tls"]
     networks: [az-3, backbone]
 
@@ -165,22 +165,22 @@ services:
     <<: *router
     command: >-
       services/host-agent/src/main.ts --name router-1 --zone az-1 --kind request-router --listen 0.0.0.0:7300
-      --admin 127.0.0.1:7400 -- deploy/entrypoint services/request-router/src/main.ts --name router-1
-      --zone az-1 --listen 0.0.0.0:8000 --http 0.0.0.0:7400 --region us-east-1
+      --admin 127.0.0.1:7400 --restart on-crash -- deploy/entrypoint services/request-router/src/main.ts
+      --name router-1 --zone az-1 --listen 0.0.0.0:8000 --http 0.0.0.0:7400 --region us-east-1
     networks: [az-1, backbone]
   router-2:
     <<: *router
     command: >-
       services/host-agent/src/main.ts --name router-2 --zone az-2 --kind request-router --listen 0.0.0.0:7300
-      --admin 127.0.0.1:7400 -- deploy/entrypoint services/request-router/src/main.ts --name router-2
-      --zone az-2 --listen 0.0.0.0:8000 --http 0.0.0.0:7400 --region us-east-1
+      --admin 127.0.0.1:7400 --restart on-crash -- deploy/entrypoint services/request-router/src/main.ts
+      --name router-2 --zone az-2 --listen 0.0.0.0:8000 --http 0.0.0.0:7400 --region us-east-1
     networks: [az-2, backbone]
   router-3:
     <<: *router
     command: >-
       services/host-agent/src/main.ts --name router-3 --zone az-3 --kind request-router --listen 0.0.0.0:7300
-      --admin 127.0.0.1:7400 -- deploy/entrypoint services/request-router/src/main.ts --name router-3
-      --zone az-3 --listen 0.0.0.0:8000 --http 0.0.0.0:7400 --region us-east-1
+      --admin 127.0.0.1:7400 --restart on-crash -- deploy/entrypoint services/request-router/src/main.ts
+      --name router-3 --zone az-3 --listen 0.0.0.0:8000 --http 0.0.0.0:7400 --region us-east-1
     networks: [az-3, backbone]
 
   # The endpoint: http://balancer:8000 in the default network. It is healthy when requests succeed.
@@ -200,8 +200,9 @@ services:
 
   console:
     <<: *process
-    command: services/console/src/main.ts --listen 0.0.0.0:8080 --endpoint-port 8000
+    command: services/console/src/main.ts --listen 0.0.0.0:8080 --history /data/history
     environment:
+      AZIMUTH_BALANCER: http://balancer:8000
       AZIMUTH_CLUSTER: *cluster
       AZIMUTH_TLS: *tls
       AZIMUTH_LOG_LEVEL: *log-level
@@ -214,7 +215,7 @@ services:
       # Only because the port is published on loopback. Delete this line if you publish it elsewhere.
       AZIMUTH_NO_LOGIN: "1"
     ports: ["127.0.0.1:${AZIMUTH_CONSOLE_PORT:-8080}:8080"]
-    volumes: ["tls:/tls"]
+    volumes: ["tls:/tls", "console:/data"]
     healthcheck: {<<: *health, test: [CMD, /azimuth/deploy/compose/health-check, "8080"]}
     networks: [az-1, az-2, az-3, default]
 
@@ -322,6 +323,7 @@ volumes:
   archive:
   files:
   credentials:
+  console:
   tls:
   node-1:
   node-2:

@@ -85,7 +85,7 @@ export function consoleArguments(release: Release, size: Size): readonly string[
   const listen = `${everyHost}:${ports.console}`;
   return [
     ...consoleSpec({ cluster: release.name, listen, nodes, routers, agents, plan: "" }).arguments,
-    "--endpoint-port", String(ports.endpoint), "--tls", release.tls,
+    "--endpoint-port", String(ports.endpoint), "--balancer", endpointOf(release), "--tls", release.tls,
     ...publicArguments(release, `${release.name}-console`, []),
   ];
 }

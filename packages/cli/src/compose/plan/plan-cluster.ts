@@ -107,8 +107,10 @@ function planMembers(request: OverrideRequest): readonly PlannedService[] {
     ...(emulator?.servesOthers && { AZIMUTH_OTHER_SERVICES: `http://${emulator.name}-others:${emulator.port}` }),
   };
   const names = (kind: string, length: number) => Array.from({ length }, (_, position) => `${kind}-${position + 1}`);
+  const endpoint = endpointOf(request);
+  const ofConsole = { ...own("console").environment, AZIMUTH_BALANCER: `http://${endpoint.name}:${endpoint.port}` };
   return [
-    { name: consoleName, fields: { ...own("console"), ports: [consolePortOf(request)] } },
+    { name: consoleName, fields: { ...own("console"), environment: ofConsole, ports: [consolePortOf(request)] } },
     ...names("node", nodeCount).map((name, position) =>
       ({ name, comment: position === 0 ? "The storage nodes and the routers." : undefined, fields: own(name) })),
     ...names("router", defaultZones.length).map((name) => ({ name, fields: { ...own(name), environment } })),

@@ -1,14 +1,13 @@
 // A firewall drops all packets between two zones of docker-compose.yml, and no request fails although none is retried.
 //   .ci/containers test/compose/check-firewall.ts      needs Linux, iptables, and root or sudo
-// The rules are in the containers' own network namespaces, so they end with the containers.
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import { GetItemCommand, PutItemCommand, type DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import { createClient, createTable } from "../cluster/load.ts";
-import { withProject, type Project } from "./project.ts";
+import { separate } from "./firewall.ts";
+import { withProject } from "./project.ts";
 
 const name = "azimuth-firewall";
 const TableName = "Things";
@@ -33,18 +32,6 @@ await withProject({ name, folder: join(import.meta.dirname, "..", ".."), down: "
   const { nodes } = await (await fetch(`${consoleUrl}/api/status`)).json() as ClusterStatus;
   assert.ok(nodes.some(({ zone, relayed = [] }) => zone === "az-1" && relayed.length > 0), "the rule has an effect");
 });
-
-async function separate({ run }: Project, some: readonly string[], others: readonly string[]): Promise<void> {
-  const inspect = async (services: readonly string[], format: string): Promise<string[]> =>
-    (await run(`docker inspect --format '${format}' $(docker compose ps -q ${services.join(" ")})`)).trim().split("\n");
-  const addresses = await inspect(others, `{{(index .NetworkSettings.Networks "${name}_backbone").IPAddress}}`);
-  const asRoot = process.getuid?.() === 0 ? "env" : "sudo";
-  for (const pid of await inspect(some, "{{.State.Pid}}")) {
-    for (const match of [["INPUT", "--source"], ["OUTPUT", "--destination"]]) {
-      execFileSync(asRoot, ["nsenter", "--target", pid, "--net", "iptables", "--append", ...match, addresses.join(), "--jump", "DROP"]);
-    }
-  }
-}
 
 /** Writes items and reads them in both ways. Returns the errors. */
 async function load(client: DynamoDBClient, label: string, durationMs: number): Promise<readonly string[]> {

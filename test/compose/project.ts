@@ -12,6 +12,7 @@ import { join } from "node:path";
 export const commandLimitMs = 1_200_000;
 
 export interface Project {
+  readonly name: string;
   readonly consoleUrl: string;
   readonly ports: Readonly<Record<string, string>>;
   /** Asserts the exit code, and returns the output. `onOutput` gets all output so far. */
@@ -48,7 +49,7 @@ export async function withProject(
     return output;
   };
   try {
-    await work({ run, ports, consoleUrl: `http://127.0.0.1:${ports["AZIMUTH_CONSOLE_PORT"]}` });
+    await work({ name, run, ports, consoleUrl: `http://127.0.0.1:${ports["AZIMUTH_CONSOLE_PORT"]}` });
   } catch (error) {
     process.stdout.write(await run(down.replace(/ down .*/, " logs --tail 10")));
     throw error;

@@ -1,0 +1,84 @@
+// Compares the console of docker-compose.yml with an independent SDK client under each fault of console/cases.ts, and
+// then recreates the console. It needs the image, Linux, iptables, and root or sudo.
+//   node scripts/run.cjs test/compose/check-console.ts [--all | --only PATTERN | --seed SEED]
+// By default it runs a sample, whose seed is the commit. A case that differs is repeated once, because a stall of the
+// machine can delay the header; the output shows both runs.
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { join } from "node:path";
+import { parseArgs } from "node:util";
+import type { ClusterHistory } from "@azimuth/console/cluster-watch.ts";
+import { createSeededRandom } from "@azimuth/foundation/random.ts";
+import { createClient, createTable } from "../cluster/load.ts";
+import { cases, type Case, type Controls } from "./console/cases.ts";
+import { runCase, untilGreen } from "./console/run-case.ts";
+import { Witness } from "./console/sdk-client.ts";
+import { withProject } from "./project.ts";
+
+const folder = join(import.meta.dirname, "..", "..");
+const credentials = { accessKeyId: "AKIAAZIMUTHCOMPOSE00", secretAccessKey: "azimuth-compose-secret" };
+const table = "Witness";
+const chosen = chooseCases();
+assert.ok(chosen.length > 0, "No case matches --only.");
+
+await withProject({ name: "azimuth-console", folder, down: "docker compose down -v -t 5" }, async (project) => {
+  const controls: Controls = { ...project, api: (path, body) => callApi(`${project.consoleUrl}/api/${path}`, body) };
+  await project.run("docker compose up -d --no-build --wait");
+  const client = createClient({ url: `http://127.0.0.1:${project.ports["AZIMUTH_PORT"]}`, ...credentials });
+  await createTable(client, table);
+  await untilGreen(controls);
+  const agrees = async (fault: Case): Promise<boolean> => {
+    const { summary, differences } = await runCase(controls, fault, () => new Witness(client, table));
+    say([`${differences.length === 0 ? "agrees " : "DIFFERS"} ${fault.name}: ${summary}`, ...differences].join("\n  - "));
+    return differences.length === 0;
+  };
+  const failed: string[] = [];
+  for (const fault of chosen) if (!await agrees(fault) && !await agrees(fault)) failed.push(fault.name);
+  client.destroy();
+  await checkRecreation(controls);
+  assert.deepEqual(failed, [], `Repeat them with --only '${failed.join("|")}'.`);
+  say(`The console agrees with the client in all ${chosen.length} cases that were run.`);
+});
+
+/** A sample has one fault of the page, one of Docker, and one of the balancer. */
+function chooseCases(): readonly Case[] {
+  const { values } = parseArgs({ options: { all: { type: "boolean" }, only: { type: "string" }, seed: { type: "string" } } });
+  if (values.all || values.only !== undefined) return cases.filter(({ name }) => new RegExp(values.only ?? "").test(name));
+  const seed = values.seed ?? execFileSync("git", ["rev-parse", "--short=8", "HEAD"], { cwd: folder, encoding: "utf8" }).trim();
+  say(`The sample has --seed ${seed}.`);
+  const random = createSeededRandom(seed);
+  const groups = Map.groupBy(cases, ({ outside }) => outside && outside.cause === "endpoint");
+  return [...groups.values()].map((group) => group[random.integer(group.length)]!);
+}
+
+async function checkRecreation(controls: Controls): Promise<void> {
+  const { api, run, consoleUrl } = controls;
+  const { to } = await api<ClusterHistory>("history");
+  const read = async () => {
+    const { faults, outsideFaults, events, traffic } = await api<ClusterHistory>("history");
+    // The last seconds can still change, and a full log drops its oldest events.
+    const isSettled = (time: number): boolean => time < to - 20_000 && time > to - 120_000;
+    return {
+      faults, outsideFaults, events: events.filter(({ at }) => isSettled(at)), traffic: traffic.filter(({ from }) => isSettled(from)),
+      runs: await api("drills/runs"), report: await (await fetch(`${consoleUrl}/api/drills/report`)).text(),
+    };
+  };
+  const before = await read();
+  assert.match(before.report, /Manual drill/);
+  await run("docker compose up -d --no-build --no-deps --force-recreate --wait console");
+  await untilGreen(controls);
+  assert.deepEqual(await read(), before);
+  assert.match(await run("docker compose run --rm -T azimuth status"), /^Requests succeed\.$/m);
+  say("The timeline and the reports have survived a recreated console.");
+}
+
+async function callApi<Reply>(url: string, body?: object): Promise<Reply> {
+  const headers = { "content-type": "application/json" };
+  const response = await fetch(url, body && { method: "POST", headers, body: JSON.stringify(body) });
+  if (!response.ok) throw new Error(`${url}: ${await response.text()}`);
+  return await response.json() as Reply;
+}
+
+function say(line: string): void {
+  process.stdout.write(`${line}\n`);
+}

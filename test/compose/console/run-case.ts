@@ -1,0 +1,115 @@
+// Runs one fault during a manual drill of the console, beside the independent client, and lists each difference between
+// the two. The header comes from the page's own module.
+import { setTimeout as wait } from "node:timers/promises";
+import type { ClusterHistory, ClusterNow } from "@azimuth/console/cluster-watch.ts";
+import { pictureOf } from "@azimuth/console/page/picture.js";
+import type { DrillVerdict } from "@azimuth/drills/judge/drill-verdict.ts";
+import type { Case, Controls } from "./cases.ts";
+import type { Witness } from "./sdk-client.ts";
+
+export interface CaseResult {
+  readonly summary: string;
+  readonly differences: readonly string[];
+}
+
+const headerLimitMs = 10_000;
+const outageToleranceMs = 2_000;
+const steadyMs = 3_500;
+const startsMax = 5;
+const hangMs = 120_000;
+const pollMs = 500;
+const stateBySuccesses = { all: "available", some: "partial", none: "unavailable" } as const;
+
+export async function runCase(controls: Controls, fault: Case, startWitness: () => Witness): Promise<CaseResult> {
+  const { api } = controls;
+  await startDrill(controls);
+  const witness = startWitness();
+  await until(controls, "the client succeeds", () => witness.successes(0, Infinity) !== "none");
+  const began = Date.now();
+  const undo = await fault.inject(controls);
+  const { header, differences } = await compareHeader(controls, fault, witness).finally(undo);
+  const endedAt = Date.now();
+  await until(controls, "the client succeeds", () => witness.successes(endedAt, Infinity) !== "none");
+  const recoveredAt = Date.now();
+  await until(controls, "the header has recovered", ({ status }) => status.availability?.state === "available");
+  if (Date.now() - recoveredAt > headerLimitMs) differences.push(`the header recovered ${Date.now() - recoveredAt} ms late`);
+  await api("drills/check", {}).catch(() => differences.push("the drill had ended by itself"));
+  const { verdict } = await api<{ verdict: DrillVerdict }>("drills/verdict", {});
+  witness.stop();
+  await untilGreen(controls);
+  const longestMs = verdict.stats.outages[0]?.ms ?? 0;
+  const reported = [longestMs, ...verdict.faults.flatMap(({ outside }) => outside?.outageMs ?? [])].map(Math.round);
+  if (reported.some((ms) => Math.abs(ms - witness.outageMs) > outageToleranceMs)) differences.push("the outages differ");
+  if (witness.failed > 10 && verdict.stats.failed === 0) differences.push("the report has no failed call");
+  differences.push(...await compareRecords(controls, fault, { began, verdict }));
+  return { summary: `outage ${reported.join(" and ")} ms, the client's ${witness.outageMs} ms; "${header}"`, differences };
+}
+
+/** A drill ends by itself if the machine stalls during its steady state. */
+async function startDrill(controls: Controls): Promise<void> {
+  for (let attempt = 1; ; attempt++) {
+    await controls.api("drills", { load: "counter", perSecond: 5 });
+    await until(controls, "the load runs", ({ drill }) => drill?.phase !== "preparing");
+    await wait(steadyMs);
+    if ((await controls.api<ClusterNow>("now")).drill?.phase === "steady") return;
+    const { text } = await controls.api<{ text: string }>("drills/verdict", {});
+    if (attempt === startsMax) throw new Error(text);
+  }
+}
+
+export function untilGreen(controls: Controls): Promise<void> {
+  return until(controls, "the header is green", (now) => pictureOf(now).summary.severity === "good");
+}
+
+/** Polls as the page does, and judges the header that it shows at the limit. */
+async function compareHeader({ api }: Controls, fault: Case, witness: Witness) {
+  const limit = Date.now() + headerLimitMs;
+  let shown = await api<ClusterNow>("now");
+  while (Date.now() < limit) {
+    await wait(pollMs);
+    const next = await api<ClusterNow>("now");
+    if (Date.now() <= limit) shown = next;
+  }
+  const { text, severity } = pictureOf(shown).summary;
+  const successes = witness.successes(limit - 4_000, limit - 2_000);
+  const differences: string[] = [];
+  if (shown.status.availability?.state !== stateBySuccesses[successes] || (severity === "bad") === (successes === "all")) {
+    differences.push(`${successes} of the client's writes succeeded`);
+  }
+  if (!fault.header.test(text)) differences.push(`the header does not match ${fault.header}`);
+  return { header: text, differences };
+}
+
+async function compareRecords(
+  { api, run }: Controls, { outside, down = [] }: Case, { began, verdict }: { began: number; verdict: DrillVerdict },
+): Promise<readonly string[]> {
+  const differences: string[] = [];
+  const { outsideFaults, faults } = await api<ClusterHistory>("history");
+  const isOfCase = ({ ended }: { ended: number | null }): boolean => (ended ?? Infinity) > began;
+  const listed = {
+    timeline: outsideFaults.filter(isOfCase),
+    report: verdict.faults.flatMap((each) => (each.outside ? [{ cause: each.outside.cause, sentence: each.fault }] : [])),
+  };
+  for (const [place, found] of Object.entries(listed)) {
+    const isRight = found.length === (outside ? 1 : 0) &&
+      found.every(({ cause, sentence }) => cause === outside?.cause && outside.sentence.test(sentence));
+    if (!isRight) differences.push(`the ${place} has the outside faults [${found.map(({ sentence }) => sentence).join("; ")}]`);
+  }
+  for (const sentences of [verdict.faults.map(({ fault }) => fault), faults.filter(isOfCase).map(({ sentence }) => sentence)]) {
+    if (new Set(sentences).size < sentences.length) differences.push(`a fault is listed twice: ${sentences.join("; ")}`);
+  }
+  const log = await run(`docker compose logs --since ${new Date(began).toISOString()} console`);
+  const lines = (log.match(/[\w-]+ is (down|back)(?=")/g) ?? []).toSorted().join();
+  if (lines !== down.flatMap((name) => [`${name} is down`, `${name} is back`]).toSorted().join()) {
+    differences.push(`the log has [${lines}]`);
+  }
+  return differences;
+}
+
+async function until({ api }: Controls, what: string, isTrue: (now: ClusterNow) => boolean): Promise<void> {
+  for (const giveUpAt = Date.now() + hangMs; ; await wait(pollMs)) {
+    const now = await api<ClusterNow>("now");
+    if (isTrue(now)) return;
+    if (Date.now() > giveUpAt) throw new Error(`It never became true that ${what}: ${pictureOf(now).summary.text}`);
+  }
+}

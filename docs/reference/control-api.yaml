@@ -116,7 +116,7 @@ paths:
       tags: [Faults]
       summary: List the faults that Azimuth did not inject
       description: >-
-        These are the hosts that were shut down, stopped responding or started again since the console started: the
+        These are the failures of hosts, of the network and of the endpoint that the console has detected: the
         active faults and the last 1,000. A local cluster has none.
       responses:
         "200":
@@ -760,8 +760,10 @@ components:
     OutsideCause:
       description: >-
         `shutdown`: the host agent reported an orderly shutdown. `no-response`: neither the process nor its agent
-        responded. `restart`: the agent was a new one from one poll to the next.
-      enum: [shutdown, no-response, restart]
+        responded. `restart`: the agent was a new one from one poll to the next. `crash`: a signal that the agent did
+        not send ended the process. `starved`: a container used up a small CPU limit. `partition`: running processes
+        lost their connections. `endpoint`: the load balancer did not respond.
+      enum: [shutdown, no-response, restart, crash, starved, partition, endpoint]
     ProcessReport:
       type: object
       required: [name, zone, kind, state, changed]

@@ -777,6 +777,13 @@ components:
       type: object
       required: [endpoint, zones, nodes, routers, tables, partitions, problems]
       properties:
+        availability:
+          type: object
+          description: Whether requests succeed, as the console's header says it.
+          required: [state, sentence]
+          properties:
+            state: { enum: [available, unknown, delayed, partial, unavailable] }
+            sentence: { type: string }
         endpoint: { type: [string, "null"] }
         zones:
           type: array

@@ -17,13 +17,14 @@ let selected = {};
 let recheck;
 
 /** A drill of the command line may have a service that no runner can drill. @param {Picture} picture */
-export function serviceDrillPart({ drill, runner, faults, at }) {
+export function serviceDrillPart({ drill, runner, faults, outsideFaults, at }) {
+  const isBroken = faults.length > 0 || outsideFaults.some(({ ended }) => ended === null);
   const isRunning = drill?.outcome === null;
   return [
     isRunning || runner === undefined ? null : serviceForm(runner, { hasTitle: drill?.results === undefined }),
     isRunning && runner?.setting !== undefined ? element("p", { key: "setting", class: "setting" },
       element("span", { class: "quiet" }, `${runner.setting.title}: `), runner.setting.value) : null,
-    isRunning ? running(drill, at, { isBroken: faults.length > 0, service: runner?.service }) : null,
+    isRunning ? running(drill, at, { isBroken, service: runner?.service }) : null,
     drill?.results !== undefined ? briefResults(drill, runner) : drill?.findings.length ? verdict(drill) : null,
   ];
 }

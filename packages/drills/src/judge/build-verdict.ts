@@ -8,7 +8,7 @@ import { callsOf, isOfApplication, type Call } from "../evidence/traffic/calls.t
 import { segmentsOf, tableReplacements, type Silence } from "../evidence/traffic/segments.ts";
 import { defineTables } from "../evidence/traffic/table-definitions.ts";
 import { readTraffic, writing, type Traffic } from "../evidence/traffic/traffic.ts";
-import { recordsOfUnanswered } from "../evidence/traffic/unanswered-calls.ts";
+import { reachedRouter, recordsOfUnanswered } from "../evidence/traffic/unanswered-calls.ts";
 import { describeWrongChecksums } from "../evidence/traffic/wrong-checksums.ts";
 import { computeCallStats } from "../measure/calls/call-stats.ts";
 import { describeInvalidCalls } from "../measure/calls/invalid-calls.ts";
@@ -251,7 +251,7 @@ function examine(
     guarantees: [...checkGuarantees(segments, traffic.clockErrorMs), ...regions?.guarantees ?? []],
     regions: regions?.summary, overload: describeDroppedOfCalls(dropped),
     touched: faults.map((fault) => countTouched(fault, effects)),
-    untested: [findUncheckedPeriod(seen.calls, watched, seen.times) ?? []].flat(),
+    untested: [findUncheckedPeriod(seen.calls.filter(reachedRouter), watched, seen.times) ?? []].flat(),
     notes: [
       ...undescribed, ...readBack.gaps, ...describeUntracked(segments), ...describeOmittedPages(watched),
       ...(ignored === 0 ? [] : [`The drill's rules ignored ${ignored} ${ignored === 1 ? "finding" : "findings"}.`]),

@@ -43,7 +43,7 @@ export class TourCluster {
   readonly ending = new Ending();
   killedZone: string | undefined;
   #faultId: string | null = null;
-  /** The router and the key of the last request, if it succeeded. The killed zone may contain that router. */
+  /** The endpoint and the key of the last request, if it succeeded. */
   #service: Service | undefined;
   #eventsAfter = 0;
   #calls = 0;

@@ -105,7 +105,7 @@ async function writeItem(cluster: TourCluster): Promise<StepResult> {
 
 async function sendWrongSignature(cluster: TourCluster): Promise<StepResult> {
   const result = await cluster.send("PutItem", { TableName, Item }, "wrong");
-  if (result.kind === "unreachable") throw new ControlError(502, `No router responded: ${result.reason}`);
+  if (result.kind === "unreachable") throw new ControlError(502, `The endpoint did not respond: ${result.reason}`);
   const sentence = result.kind === "ok" ? "The router accepted the request: this cluster does not check signatures."
     : `The router refused the request with HTTP ${result.status}, ${result.type}: ${result.message.split("\n")[0]}`;
   const commands = [`AWS_SECRET_ACCESS_KEY=wrong ${putCommand()}`];

@@ -28,6 +28,7 @@ steady: 2s
 steps:
   - { fault: slow-disk, target: node-1, ms: 10, for: 5s }
 recovery: 2s
+measures: [writeP50Ms, writeP99Ms]
 vary:
   steps[0].ms: [10, 100, 600]
 repeat: 2

@@ -73,7 +73,8 @@ export function createTablesWorkload(): Workload {
     const { violated } = context;
     const call = async (f: string, value: unknown, target: string, input: object): Promise<CompletedCall> => {
       const open = context.history.invoke(client.name, f, value, name);
-      const result = await client.call(target, { TableName: name, ...input });
+      const request = { TableName: name, ...input };
+      const result = await (target === "Scan" ? scanPages(client, request) : client.call(target, request));
       recordResult(open, result, f === "scan" ? (body) => itemsIn(body).map(({ id }) => id.S) : () => value);
       const rejection = result.kind === "refused" ? `${result.type}: ${result.message}` : undefined;
       if (rejection !== undefined) violated(`${target} on the active ${name}: ${rejection}`, open);
@@ -147,5 +148,18 @@ function recordResult(
       return open.info(result.reason);
     case "refused":
       return open.fail(result.type);
+  }
+}
+
+/** Returns all pages of a scan as one response, or the first failure. Even a small page ends early if it is slow. */
+async function scanPages(client: Client, request: object): ReturnType<Client["call"]> {
+  const Items: unknown[] = [];
+  for (let start = {}; ;) {
+    const page = await client.call("Scan", { ...request, ...start });
+    if (page.kind !== "ok") return page;
+    Items.push(...itemsIn(page.body));
+    const ExclusiveStartKey = page.body["LastEvaluatedKey"];
+    if (ExclusiveStartKey === undefined) return { ...page, body: { Items, Count: Items.length } };
+    start = { ExclusiveStartKey };
   }
 }

@@ -90,8 +90,9 @@ export async function measurePage(run: OverloadRun, rounds: number): Promise<voi
     }
   }
   for (const { system, times, cpuMs } of results) {
+    const ratio = median(results[0]!.times) / median(times);
     say(`${system.label}: a page takes ${median(times).toFixed(0)} ms, and ${(cpuMs / times.length).toFixed(0)} ms ` +
-      `of CPU time; ${systems[0]!.label} takes ${(median(results[0]!.times) / median(times)).toFixed(2)} times as long`);
+      `of CPU time; ${systems[0]!.label} takes ${ratio.toFixed(2)} times as long`);
   }
 }
 

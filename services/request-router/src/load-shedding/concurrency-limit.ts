@@ -24,7 +24,7 @@ const queuedMsMax = 100;
 const busyLagMs = 8;
 /** The latencies at which a busy router stops raising the limit, and lowers it. */
 const busyLatencyMs = { hold: 75, shrink: 250 };
-/** The limit rises by only this share of the weight of bytes, because heartbeats and small requests wait behind them. */
+/** The limit rises by this share of the weight of bytes, because heartbeats and small requests wait behind them. */
 const byteGrowth = 0.25;
 
 export interface LimitSettings {

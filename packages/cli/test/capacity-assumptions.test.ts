@@ -31,7 +31,7 @@ test("without a size, an all-clear names a size up to which it holds", async () 
     assert.notEqual((await ask(`${table}, itemSize: ${2 * kilobytes}KB`, load, keys)).verdict, "clear");
   }
   assert.equal((await ask("", "{ put: 2 }")).verdict, "clear");
-  assert.equal((await ask("", "{ put: w.json }", "", sums)).verdict, "clear");
+  assert.equal((await ask("existing: true", "{ put: w.json }", "", sums)).verdict, "clear");
   assert.match((await ask("readUnits: 100", "{ query: 20, items: 100 }")).text, /^Throttles if each item has about 1 KB/);
 });
 
@@ -79,12 +79,25 @@ test("a forecast in units was not served, and an added index has had no traffic"
 test("values that may be per second are not silently divided by their period", async () => {
   const sheet = (label: string) => [`time,${label}`, ...times.map((time) => `${time},3000`)].join("\n");
   const data = (Id: string, Label: string) => JSON.stringify({ MetricDataResults: [{ Id, Label, Timestamps: times, Values: [3e3, 3e3] }] });
-  for (const [text, verdict, per = ""] of [
+  for (const [text, verdict, more = ""] of [
     [sheet(`${metric} per second`), "throttled"], [sheet(`${metric} (units/s)`), "throttled"], [data("e1", metric), "throttled"],
     [sheet(metric), "conditional"], [data("rate", "rate"), "conditional"],
     [sheet("Consumed Write Capacity Units Sum"), "clear"], [`time,${metric} Sum\n46329.375,3000\n46329.375694,3000`, "clear"],
-    [sheet(`${metric} Sum`), "clear"], [sheet(metric), "clear", "per: 1min"], [data("m1", metric), "clear"],
-  ]) assert.equal((await ask("writeUnits: 100, itemSize: 1KB", `{ put: m.txt, ${per} }`, "", { "m.txt": text })).verdict, verdict, text);
+    [sheet(`${metric} Sum`), "clear"], [sheet(metric), "clear", "statistic: Sum"], [data("m1", metric), "clear", "statistic: Sum"],
+  ]) assert.equal((await ask("writeUnits: 100, itemSize: 1KB", `{ put: m.txt, ${more} }`, "", { "m.txt": text })).verdict, verdict, text);
+});
+
+test("consumed units prove nothing about a typed key or a template", async () => {
+  const Orders = { Type: "AWS::DynamoDB::Table", Properties: { ...definition, BillingMode: "PAY_PER_REQUEST" } };
+  const files = { ...sums, ...described(1_000), "stack.json": JSON.stringify({ Resources: { Orders } }) };
+  const of = (table: string, keys = "") => ask(table, "{ put: w.json }", keys, files);
+  for (const table of ["key: id", "file: stack.json"]) {
+    assert.partialDeepStrictEqual(await of(table), { verdict: "conditional", dependsOn: ["keys.id", "table.existing"] });
+    assert.equal((await of(table, "id: unique")).verdict, "clear");
+    assert.equal((await of(`${table}, existing: true`)).verdict, "clear");
+  }
+  assert.equal((await of("file: t.json")).verdict, "clear");
+  assert.match((await of("key: [a, b]", "a: constant, b: unique")).text, /^Throttles if the load is new to the table\. Give/);
 });
 
 test("an update may move index entries, also if that matters only with a hot key", async () => {

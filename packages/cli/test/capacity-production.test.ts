@@ -116,6 +116,33 @@ test("a metric that is not the load's sums is refused", async () => {
   ] as const) await assert.rejects(pointsOf(text), message);
 });
 
+test("a metric that may be an Average gets no plain all-clear", async () => {
+  const of = (text: string, load = "") => predict(`table: { writeUnits: 500 }\nload: { put: m.txt, ${load} }`, { "m.txt": text });
+  const data = (sums: Sums) => json({ MetricDataResults: [result("m1", metric, sums)] });
+  const small: Sums = [[0, 2], [1, 2]];
+  for (const format of [data, consoleCsv]) {
+    for (const load of ["", "per: 1min", "counts: units"]) {
+      const text = 'No request is throttled if m.txt has the statistic Sum. Give the load\'s "statistic" to settle this.';
+      assert.partialDeepStrictEqual(await of(format(small), load), { verdict: "conditional", text });
+    }
+    assert.equal((await of(format(small), "statistic: Sum")).verdict, "clear");
+    assert.equal((await of(format([[0, 2], [1, 12_000]]))).verdict, "clear");
+  }
+  assert.equal((await of(statistics(small))).verdict, "clear");
+  await assert.rejects(of(data(small), "statistic: Average"), /statistic.*Sum/);
+});
+
+test("sums with gaps between all of them may be those of single minutes", async () => {
+  const job = statistics([[0, 540_000], [20, 540_000]]);
+  const of = (table: string, load = "") =>
+    predict(`table: { existing: true, ${table} }\nload: { put: m.json, ${load} }`, { "m.json": job });
+  assert.match((await of("writeUnits: 500")).text, /^Throttles if each sum .* one minute\. Give the load's "per"/);
+  assert.equal((await of("writeUnits: 500", "per: 1min")).verdict, "throttled");
+  assert.equal((await of("writeUnits: 500", "per: 20min")).verdict, "clear");
+  assert.equal((await of("mode: on-demand")).verdict, "clear");
+  assert.equal(await pointsOf(job, "put: m.txt, per: 1min"), "0:3000 1:3000 1:0 20:0 20:3000 21:3000 21:0 40:0");
+});
+
 test("two weeks of metrics need a duration, and one week does not", async () => {
   const days = (count: number) => ({ "m.csv": consoleCsv(Array.from({ length: 24 * count + 1 }, (_, hour) => [60 * hour, 5])) });
   assert.equal((await plan("load: { put: m.csv }\nduration: 1d", days(14))).input.seconds, 86_400);

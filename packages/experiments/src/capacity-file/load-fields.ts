@@ -38,6 +38,8 @@ export interface RateFile {
   /** The time in which a row counts its requests. */
   readonly perMs?: number;
   readonly counts?: "requests" | "units";
+  /** The statistic of a metric, which most of CloudWatch's formats do not show. */
+  readonly statistic?: "Sum";
 }
 
 export const perSecondMax = 10_000_000;
@@ -119,7 +121,8 @@ function readScaledRate(fields: Fields, name: string): Pick<LoadSpec, "rate" | "
     if (!/\.[a-z]+$/i.test(value)) return undefined;
     const column = fields.read("column", "the name of a column", readText);
     const counts = oneOf("requests", "units")(fields, "counts");
-    return { file: value, column, counts, perMs: quantity("time", "1s", "1d")(fields, "per") };
+    const statistic = fields.read("statistic", "Sum", (given) => (given === "Sum" ? given : undefined));
+    return { file: value, column, counts, statistic, perMs: quantity("time", "1s", "1d")(fields, "per") };
   });
   return { rate, scale: fields.read("scale", "a factor above 0", (value) => readAmount(value) || undefined) ?? 1 };
 }

@@ -3,7 +3,7 @@ import { directionOf, Source } from "@azimuth/simulation/capacity-model/source.t
 import { sumOf } from "../run/measure-run.ts";
 import { contentsOf } from "./model-table.ts";
 import type { PlannedLoad, TablePlan } from "./model-traffic.ts";
-import type { Reading } from "./readings.ts";
+import type { Condition, Reading } from "./readings.ts";
 
 export interface EarlierTraffic {
   /** The previous peak of each load, which is 0 for a new one. */
@@ -16,9 +16,11 @@ export interface EarlierTraffic {
 /** A table with less than the items of this many seconds of its puts has not had them for long. */
 const filledSecondsMin = 600;
 
+export const newLoad: Condition = { clause: "the load is new to the table", field: "table.existing" };
+
 export function earlierTrafficOf(loads: readonly PlannedLoad[], plan: TablePlan): EarlierTraffic {
   const { point: { table: spec }, table: { bytes = 0, itemBytes, autoScaling = {} } } = plan;
-  const recorded = loads.map(recordedPeakOf);
+  const recorded = loads.map((load) => (isKnownToExist(plan) ? recordedPeakOf(load) : 0));
   const peaksIf = (isOld: (load: PlannedLoad) => boolean): number[] => loads.map((load) => {
     const isBulkLoad = load.traffic.requests !== undefined;
     return Math.max(recordedPeakOf(load), isOld(load) && !isBulkLoad ? firstRateOf(load) : 0);
@@ -36,6 +38,11 @@ export function earlierTrafficOf(loads: readonly PlannedLoad[], plan: TablePlan)
     assumed: readingOf(assumed),
     ...(differs(recorded) && { newer: readingOf(recorded) }), ...(differs(possible) && { older: readingOf(possible) }),
   };
+}
+
+/** A typed key or a template may be a new design, on which the user tries another table's consumed units. */
+export function isKnownToExist({ point, design }: TablePlan): boolean {
+  return point.table.isExisting ?? contentsOf(design, "") !== undefined;
 }
 
 function readingOf(peaks: readonly number[]): Reading {

@@ -1,9 +1,11 @@
 // Finds the readings in which a load is heavier than assumed, whatever its keys: it is new, its updates move index
-// entries, its items are larger, or its file has rates instead of sums. An all-clear must also hold if these are all
-// true and the keys are unfavourable.
+// entries, its items are larger, or its file has rates or the sums of shorter periods. An all-clear must also hold if
+// these are all true and the keys are unfavourable.
 import { keyNamesOf, ownValue } from "@azimuth/simulation/capacity-model/source.ts";
 import type { ModelIndex } from "@azimuth/simulation/capacity-model/types.ts";
+import { newLoad, type EarlierTraffic } from "./earlier-traffic.ts";
 import { isMisspelt, type PlannedLoad, type TablePlan } from "./model-traffic.ts";
+import { periodSecondsMin, shortenedSteps } from "./rate-file.ts";
 import { withChange, type Alternative, type Reading, type UnfavourableReading } from "./readings.ts";
 import { largerItemReadings, unfavourableSizes } from "./size-readings.ts";
 import { unfavourableReadings, wasServed } from "./unfavourable-readings.ts";
@@ -16,10 +18,9 @@ export interface HeavierReadings {
   readonly sizes: readonly (Reading & { readonly bytes: number; readonly keys: readonly Reading[] })[];
 }
 
-/** `asNew` is the reading in which the table has not had its load, if that is possible but not assumed. */
-export function heavierReadings(loads: readonly PlannedLoad[], plan: TablePlan, asNew?: Reading): HeavierReadings {
+export function heavierReadings(loads: readonly PlannedLoad[], plan: TablePlan, past: EarlierTraffic): HeavierReadings {
   const alternatives = [
-    { ...asNew, clause: "the load is new to the table", field: "table.existing" },
+    shortPeriodReading(loads, past.assumed), { ...past.newer, ...newLoad },
     moveReading(loads, plan), perSecondReading(loads), ...unfavourableSizes(loads, plan),
   ].filter(({ traffic = [] }) => traffic.some((change) => Object.keys(change).length > 0));
   const keysWith = (readings: readonly Reading[]): readonly UnfavourableReading[] =>
@@ -32,6 +33,18 @@ export function heavierReadings(loads: readonly PlannedLoad[], plan: TablePlan, 
 
 function changedLoads(loads: readonly PlannedLoad[], reading: Reading): readonly PlannedLoad[] {
   return loads.map((load, at) => ({ ...load, traffic: withChange(load.traffic, reading.traffic?.[at]) }));
+}
+
+/** CloudWatch can omit idle periods, so the minutes of an hourly job look like the sums of whole hours. */
+function shortPeriodReading(loads: readonly PlannedLoad[], past: Reading): Alternative {
+  const traffic = loads.map(({ traffic: { rate }, assumedPeriodSeconds }, at) => {
+    if (assumedPeriodSeconds === undefined) return {};
+    const factor = assumedPeriodSeconds / periodSecondsMin;
+    const steps = rate.map(({ second, perSecond }) => ({ second, perSecond: factor * perSecond }));
+    const previousPeak = factor * (past.traffic?.[at]?.previousPeak ?? 0);
+    return { rate: shortenedSteps(steps, periodSecondsMin), previousPeak };
+  });
+  return { traffic, clause: "each sum in the file of rates is that of one minute", field: 'the load\'s "per"' };
 }
 
 /** An update may change an index's key if it does not say what it changes, or names nearly that key. */

@@ -10,7 +10,8 @@ export function readMetricJson(text: string, choice: SeriesChoice): Series {
   if (Array.isArray(root["Datapoints"])) {
     const points = root["Datapoints"].filter(isJson);
     if (points.some(({ Sum }) => Sum === undefined)) throw new FileProblem("it has no sums; use --statistics Sum");
-    return seriesOf(root["Label"], points.map(({ Timestamp }) => Timestamp), points.map(({ Sum }) => Sum));
+    const sums = seriesOf(root["Label"], points.map(({ Timestamp }) => Timestamp), points.map(({ Sum }) => Sum));
+    return { ...sums, namesSum: true };
   }
   if (!Array.isArray(root["MetricDataResults"])) {
     throw new FileProblem("it is not the output of `aws cloudwatch get-metric-statistics` or `get-metric-data`");

@@ -16,7 +16,7 @@ export interface TablePlan extends ItemKeys {
 }
 
 /** A load, or its part for one kind of item. */
-export interface PlannedLoad extends Pick<Rate, "isInUnits" | "assumedSumSeconds"> {
+export interface PlannedLoad extends Pick<Rate, "isInUnits" | "assumedSumSeconds" | "assumedPeriodSeconds"> {
   readonly spec: LoadSpec;
   readonly traffic: Traffic;
   /** The key attributes that the experiment does not describe for this load. */
@@ -28,8 +28,8 @@ export interface PlannedLoad extends Pick<Rate, "isInUnits" | "assumedSumSeconds
 export const pageBytesMax = 2 ** 20;
 
 export function planLoad(spec: LoadSpec, given: Rate, plan: TablePlan): PlannedLoad[] {
-  const { points, isConsumed = false, isInUnits, assumedSumSeconds } = given;
-  const common = { spec, isConsumed, isInUnits, assumedSumSeconds };
+  const { points, isConsumed = false, isInUnits, assumedSumSeconds, assumedPeriodSeconds } = given;
+  const common = { spec, isConsumed, isInUnits, assumedSumSeconds, assumedPeriodSeconds };
   const { point, table } = plan;
   const whole = { ...requestsOf(spec, plan), rate: points };
   const [units = 1] = isInUnits ? new Source(whole, { table, attributes: {} }).unitsByResource.values() : [];

@@ -36,6 +36,8 @@ export interface CapacityPoint extends AnyPoint {
   readonly heavier: HeavierReadings;
   /** The reading in which the table already has its load, if that is possible but not assumed. */
   readonly asExisting: Reading | undefined;
+  /** The files of rates that may not have sums. No reading covers this, because an average does not bound the rate. */
+  readonly filesOfUnknownStatistic: readonly string[];
   /** Sentences on what the experiment does not give, and was inferred from the sample or assumed. */
   readonly inferred: readonly string[];
   readonly warnings: readonly string[];
@@ -130,7 +132,8 @@ async function planPoint(point: PointSpec, design: Design, once: ReadOnce): Prom
   return {
     values, input, tableClass: design.tableClass, regions: spec.regions ?? design.facts.regions,
     unfavourable: unfavourableReadings(loads, plan), favourable: favourableReadings(loads, plan),
-    heavier: heavierReadings(loads, plan, past.newer), asExisting: past.older,
+    heavier: heavierReadings(loads, plan, past), asExisting: past.older,
+    filesOfUnknownStatistic: rates.flatMap((rate) => rate.fileOfUnknownStatistic ?? []),
     inferred: [...keyLines(plan), ...tableLines(plan, input), ...rates.flatMap(({ inferred }) => inferred ?? [])],
     warnings: [
       ...design.warnings, ...sample?.warnings ?? [], ...tableWarnings(plan),

@@ -18,11 +18,20 @@ export interface Rate {
   readonly isConsumed?: boolean;
   /** The period by which the values were divided, if the file does not show that they are sums. */
   readonly assumedSumSeconds?: number | undefined;
+  /** The period that was taken from the times, if the sums may instead be of single minutes between idle ones. */
+  readonly assumedPeriodSeconds?: number | undefined;
+  /** The name of the file, if it may have the units of single requests, as the statistic Average does. */
+  readonly fileOfUnknownStatistic?: string | undefined;
   /** The length of the last step, which begins at the last row. */
   readonly stepSeconds?: number;
   /** The sentences on how the file was read. */
   readonly inferred?: string;
 }
+
+/** The shortest period of DynamoDB's metrics. */
+export const periodSecondsMin = 60;
+/** The units of the largest request, which is a BatchWriteItem of 25 items of 400 KB. */
+const requestUnitsMax = 10_000;
 
 export async function readRateFile(text: string, spec: RateFile, direction: Direction): Promise<Rate> {
   try {
@@ -58,6 +67,7 @@ function rateOf(series: Series, spec: RateFile): Rate {
   if (perMs === 0) throw new FileProblem('its times do not show the period of its sums; give it in "per"');
   const isRegular = hasDates || gaps.filter((gap) => gap === gapMs).length > gaps.length / 2;
   const hasSteps = gapMs > 0 && (isMetric || (spec.perMs === gapMs && isRegular));
+  const valueMs = hasSums && perMs >= 1_000 * periodSecondsMin && leavesIdle(gapMs, perMs) ? perMs : gapMs;
   const readings = rows.flatMap(({ ms, value }) =>
     (value === undefined ? [] : { second: ms / 1_000, perSecond: (1_000 * value) / perMs }));
   const peak = Math.max(...readings.map(({ perSecond }) => perSecond));
@@ -66,22 +76,49 @@ function rateOf(series: Series, spec: RateFile): Rate {
     `${spec.file} has ${isInUnits ? "capacity units" : "requests"} per ${secondsText(perMs / 1_000)}, up to ` +
       `${countText(peak)} a second ("counts" and "per" change this).`,
     hasSums && spec.perMs === undefined && "Its values are read as the statistic Sum.",
-    hasSteps && `Each value lasts for ${secondsText(gapMs / 1_000)}, and a period without one is idle.`,
+    hasSteps && `Each value lasts for ${secondsText(valueMs / 1_000)}, and a period without one is idle.`,
     !hasSteps && empty > 0 && `The rate is interpolated over ${countText(empty, "empty cell")}.`,
     isConsumed && "The table is taken to have consumed these units, which leave out any throttled requests.",
   ].filter(Boolean).join(" ");
-  const showsSums = (series.isMetric && !series.mayBeExpression) || /\bSum\b/i.test(label);
-  const assumedSumSeconds = hasSums && !showsSums && spec.perMs === undefined ? perMs / 1_000 : undefined;
-  const rate = { points: readings, isInUnits, isConsumed, assumedSumSeconds, inferred };
-  return hasSteps ? { ...rate, points: stepsOf(readings, gapMs / 1_000), stepSeconds: gapMs / 1_000 } : rate;
+  const rate = { isInUnits, isConsumed, inferred, ...(hasSums && assumptionsOf(series, spec, perMs / 1_000)) };
+  if (!hasSteps) return { ...rate, points: readings };
+  const steps = stepsOf(readings, gapMs / 1_000);
+  const points = valueMs < gapMs ? shortenedSteps(steps, valueMs / 1_000) : steps;
+  return { ...rate, points, stepSeconds: gapMs / 1_000 };
 }
 
+/** Times that are only a little irregular leave no idle period. */
+function leavesIdle(gap: number, period: number): boolean {
+  return gap >= 1.5 * period;
+}
+
+/** Returns what neither the file nor the load shows about a series that is read as sums. */
+function assumptionsOf(series: Series, spec: RateFile, periodSeconds: number): Omit<Rate, "points"> {
+  const namesSum = series.namesSum || spec.statistic === "Sum" || /\bSum\b/i.test(series.label);
+  const mayBeAverage = !namesSum && periodSeconds > 1 && series.rows.every(({ value = 0 }) => value <= requestUnitsMax);
+  const ofStatistic = mayBeAverage ? { fileOfUnknownStatistic: spec.file } : {};
+  if (spec.perMs !== undefined) return ofStatistic;
+  const mayBePerSecond = !namesSum && (!series.isMetric || series.mayBeExpression);
+  if (mayBePerSecond) return { ...ofStatistic, assumedSumSeconds: periodSeconds };
+  if (leavesIdle(periodSeconds, periodSecondsMin)) return { ...ofStatistic, assumedPeriodSeconds: periodSeconds };
+  return ofStatistic;
+}
+
+/** Returns two points for each step: its start and its end. */
 function stepsOf(readings: readonly RatePoint[], stepSeconds: number): readonly RatePoint[] {
   return readings.flatMap(({ second, perSecond }, at) => {
     const next = readings[at + 1]?.second ?? second + stepSeconds;
-    // Times that are only a little irregular leave no idle period.
-    const end = next - second < 1.5 * stepSeconds ? next : second + stepSeconds;
+    const end = leavesIdle(next - second, stepSeconds) ? second + stepSeconds : next;
     const idle = end === next ? [] : [{ second: end, perSecond: 0 }, { second: next, perSecond: 0 }];
     return [{ second, perSecond }, { second: end, perSecond }, ...idle];
+  });
+}
+
+/** Ends each step after so many seconds, and leaves the rest of it idle. */
+export function shortenedSteps(steps: readonly RatePoint[], seconds: number): readonly RatePoint[] {
+  return steps.flatMap(({ second, perSecond }, at) => {
+    const isEnd = at % 2 === 1;
+    if (isEnd || perSecond === 0) return { second, perSecond: 0 };
+    return [{ second, perSecond }, { second: second + seconds, perSecond }, { second: second + seconds, perSecond: 0 }];
   });
 }

@@ -12,6 +12,8 @@ export interface Series {
   readonly isExpression?: boolean;
   /** Whether neither the layout nor the label shows that the values are those of a metric itself. */
   readonly mayBeExpression?: boolean;
+  /** Whether the layout names the statistic Sum. */
+  readonly namesSum?: boolean;
   readonly hasDates: boolean;
 }
 

@@ -6,6 +6,7 @@ import { fullLoad, sumOf } from "@azimuth/simulation/capacity-model/causes.ts";
 import { directionOf, indexesOf, loadOfUnits, ownValue, Source } from "@azimuth/simulation/capacity-model/source.ts";
 import { directions } from "@azimuth/simulation/capacity-model/table-capacity.ts";
 import type { Distribution, ModelIndex, ModelResource } from "@azimuth/simulation/capacity-model/types.ts";
+import { isKnownToExist, newLoad } from "./earlier-traffic.ts";
 import { countText, quoted } from "./input-text.ts";
 import { attributesOf, type Key } from "./item-keys.ts";
 import { contentsOf } from "./model-table.ts";
@@ -52,12 +53,14 @@ function readingOf(scope: Scope): UnfavourableReading | undefined {
     ({ clause: `every write reaches the index ${name}`, field: `table.indexes.${name}.items` }));
   if (changes.length + sparse.length === 0 || peakLoad === 0) return undefined;
   const isOfPartition = ({ name }: KeyChange): boolean => resource.partitionKey.includes(name);
+  const busy = loads.filter((_, at) => parts[at]?.requests);
+  const past = busy.every((load) => mayHaveBeenServed(load, scope)) ? [newLoad] : [];
   const perSecond = countText(sumOf(parts, ({ requests }) => requests) / peakLoad);
   const shard = resource.partitionKey.some((name) => (shards.get(name) ?? 1) > 1) ? "shard of " : "";
   return {
     limit: `${perSecond} ${direction}s/s for one ${shard}${resource.partitionKey.map(quoted).join(" and ")}`,
     hotKeys: distinct(changes.filter(isOfPartition)),
-    conditions: distinct([...changes.filter((change) => !isOfPartition(change)), ...sparse]),
+    conditions: distinct([...changes.filter((change) => !isOfPartition(change)), ...sparse, ...past]),
     traffic: parts.map(({ changes: own, indexShares }) => {
       const attributes = keysMatter ? Object.fromEntries(own.map(({ name, values }) => [name, values])) : {};
       return { indexShares, attributes: withShards(attributes, shards) };
@@ -66,7 +69,11 @@ function readingOf(scope: Scope): UnfavourableReading | undefined {
 }
 
 /** Consumed units prove that the keys of an existing table or index can take them. */
-export function wasServed({ isConsumed, spec }: PlannedLoad, scope: Pick<Scope, "plan" | "resource">): boolean {
+export function wasServed(load: PlannedLoad, scope: Pick<Scope, "plan" | "resource">): boolean {
+  return isKnownToExist(scope.plan) && mayHaveBeenServed(load, scope);
+}
+
+function mayHaveBeenServed({ isConsumed, spec }: PlannedLoad, scope: Pick<Scope, "plan" | "resource">): boolean {
   const { plan: { point, design, table }, resource } = scope;
   if (!isConsumed || spec.scale > 1 || point.table.isExisting === false || resource.isNew) return false;
   if (resource === table) return true;

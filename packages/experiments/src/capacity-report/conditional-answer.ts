@@ -75,12 +75,16 @@ function judgeAllClear(point: CapacityPoint, runs: PlacedRuns, answer: readonly 
   if (risks.length === 0 && isClear(unlucky)) risks = jointRisks(input, point.heavier);
   const conditions = risks.map((risk, at) => riskFinding(risk, at < explainedMax));
   if (!isClear(unlucky)) conditions.push(placementFinding(overloaded, unlucky));
+  const ofFiles = point.filesOfUnknownStatistic.map((file) =>
+    ({ clause: `${file} has the statistic Sum`, field: 'the load\'s "statistic"' }));
   if (conditions.length > 0) {
-    return { verdict: "conditional", risks, findings: [...conditions, stated(afterCondition(answer))] };
+    const notes = ofFiles.length > 0 ? [settled(`This assumes that ${clausesText(ofFiles, "and")}`, ofFiles)] : [];
+    return { verdict: "conditional", risks, findings: [...conditions, stated(afterCondition(answer)), ...notes] };
   }
-  const ofSize = sizeFinding(input, point.heavier);
-  if (ofSize === undefined) return { verdict: "clear", risks, findings: [stated(answer)] };
-  return { verdict: "conditional", risks, findings: [ofSize, stated(answer.slice(1))] };
+  const assumed = [...ofFiles, ...sizeConditions(input, point.heavier)];
+  if (assumed.length === 0) return { verdict: "clear", risks, findings: [stated(answer)] };
+  const lead = settled(`No request is throttled if ${clausesText(assumed, "and")}`, assumed);
+  return { verdict: "conditional", risks, findings: [lead, stated(answer.slice(1))] };
 }
 
 function judgeAlarm(point: CapacityPoint, runs: PlacedRuns, answer: readonly string[]): Judgement {
@@ -112,12 +116,12 @@ function jointRisks(input: ModelInput, { alternatives, keys }: HeavierReadings):
 }
 
 /** Names the largest tried size at which no reading throttles, unless that is the largest that DynamoDB allows. */
-function sizeFinding(input: ModelInput, { alternatives, sizes }: HeavierReadings): Finding | undefined {
+function sizeConditions(input: ModelInput, { alternatives, sizes }: HeavierReadings): readonly Condition[] {
   const first = sizes.findIndex((size) =>
     [...size.keys, {}].some((ofKeys) => !isClear(runReadings(input, [...alternatives, size, ofKeys], "worst"))));
-  if (first === -1) return undefined;
+  if (first === -1) return [];
   const clause = `an item has at most ${valueText("bytes", sizes[first - 1]?.bytes ?? input.table.itemBytes)}`;
-  return settled(`No request is throttled if ${clause}`, [{ clause, field: "table.itemSize" }]);
+  return [{ clause, field: "table.itemSize" }];
 }
 
 function runReadings(input: ModelInput, readings: readonly Reading[], luck: "best" | "median" | "worst"): ModelRun {
@@ -198,7 +202,7 @@ function settled(lead: string, conditions: readonly Condition[]): Finding {
 }
 
 function clausesText(conditions: readonly Condition[], conjunction: "and" | "or"): string {
-  return conditions.map(({ clause }) => clause).join(` ${conjunction} `);
+  return [...new Set(conditions.map(({ clause }) => clause))].join(` ${conjunction} `);
 }
 
 function mainCauseText(run: ModelRun): string {

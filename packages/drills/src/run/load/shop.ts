@@ -39,14 +39,17 @@ export function createShopLoad(deps: ServiceDeps): Load {
     if (outcome === "refused") orders.most--;
   }
 
-  async function countOrders(client: ServiceClient, customer: string): Promise<number> {
+  async function countOrders(client: ServiceClient, customer: string, start: object = {}): Promise<number> {
     const response = await client.call("Query", {
-      TableName: tables.orders, ConsistentRead: true, Select: "COUNT",
+      TableName: tables.orders, ConsistentRead: true, Select: "COUNT", ...start,
       KeyConditionExpression: "customer = :customer AND begins_with(#order, :run)",
       ExpressionAttributeNames: { "#order": "order" },
       ExpressionAttributeValues: { ":customer": { S: customer }, ":run": { S: run } },
     });
-    return response.kind === "ok" ? Number(response.body["Count"]) : NaN;
+    if (response.kind !== "ok") return NaN;
+    const { Count, LastEvaluatedKey: ExclusiveStartKey } = response.body;
+    if (ExclusiveStartKey === undefined) return Number(Count);
+    return Number(Count) + await countOrders(client, customer, { ExclusiveStartKey });
   }
 
   return {

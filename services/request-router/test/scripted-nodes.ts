@@ -76,7 +76,7 @@ export class ScriptedNodes {
       },
     };
     this.pipeline = createPipeline({
-      clock, stopwatch: clock, random, dispatcher, log: silentLogger, metrics: { succeeded() {}, failed() {} },
+      clock, stopwatch: clock, random, dispatcher, log: silentLogger, metrics: { succeeded() {}, failed() {}, unanswered() {} },
       authenticate: () => ({ accessKeyId: "AKIA" }),
       catalog: { find: (name: string) => definitions.find((each) => each.name === name), prepare: async () => {}, wasDeleted: () => false },
       controlClient: {},

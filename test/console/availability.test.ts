@@ -37,7 +37,7 @@ test("without a load, the header and the status tell what a client then gets", o
     const { text, severity } = pictureOf(await api("now")).summary;
     assert.match(text, pattern);
     assert.equal(severity, expected, text);
-    assert.match(statusTable(await api<ClusterStatus>("status"), { colour: false, now: 0 }).split("\n")[2] ?? "", pattern);
+    assert.match(statusTable(await api<ClusterStatus>("status"), { colour: false, now: 0 }), new RegExp(pattern, "m"));
   });
   for (const [faults, pattern, severity] of [
     [[{ kind: "responses", effect: "InternalServerError" }], /^Requests fail: a fault is active/, "bad"],

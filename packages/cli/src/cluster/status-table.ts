@@ -21,7 +21,6 @@ export function statusTable(status: ClusterStatus, options: TableOptions): strin
   const zones = regions.length === 0 ? status.zones : regions.flatMap((region) => region.zones);
   const sections = [
     `${status.cluster}${status.endpoint === null ? "" : `   ${status.endpoint}`}`,
-    availabilityLine(status, options),
     ...regionTables(status, options.colour),
     nodeTable(nodes, options),
     processTable([...status.routers, ...status.others], options),
@@ -30,6 +29,7 @@ export function statusTable(status: ClusterStatus, options: TableOptions): strin
     sizeTable(status.partitions),
     partitionTable(status.partitions, options),
     repairLines(status, options),
+    availabilityLine(status, options),
     problemLines({ ...status, zones, nodes }),
     ...status.problems,
   ];

@@ -11,6 +11,7 @@ import { createDispatcher, type DispatchResult } from "../src/delivery/dispatch.
 
 const position = { token: "0".repeat(16) };
 const read = { kind: "point-read", operation: "GetItem", tableId: 1, position, consistent: false } as never;
+const scan = { kind: "range-read", operation: "Scan", tableId: 1, start: new Uint8Array(0), consistent: false } as never;
 
 /** The nodes respond after these delays. */
 function setUp(delaysMs: readonly number[], status = "ok") {
@@ -33,6 +34,7 @@ function setUp(delaysMs: readonly number[], status = "ok") {
   return {
     clock, sent, results,
     read: (more = {}) => dispatcher.read(read, position.token, { ...context, ...more }, (result) => results.push(result)),
+    scan: () => dispatcher.read(scan, position.token, { ...context, expectedBytes: 1 << 20 }, (result) => results.push(result)),
     write: (operation = "PutItem") =>
       dispatcher.write({ kind: "write", operation, tableId: 1, position } as never, context, (result) => results.push(result)),
   };
@@ -44,6 +46,14 @@ test("200 reads at slow nodes all succeed, with at most the three budgets of ret
   cluster.clock.advance(10_000);
   assert.deepEqual(cluster.results.map(({ kind }) => kind), Array(200).fill("ok"));
   assert.ok(cluster.sent.length <= 200 + 3 * (100 + 1.4 * 5), `${cluster.sent.length} attempts`);
+});
+
+test("of 32 large pages at slow nodes, each node gets at most two a second time", () => {
+  const cluster = setUp([3000, 3000, 3000]);
+  for (let count = 0; count < 32; count++) cluster.scan();
+  cluster.clock.advance(10_000);
+  assert.deepEqual(cluster.results.map(({ kind }) => kind), Array(32).fill("ok"));
+  assert.equal(cluster.sent.length, 32 + 3 * 2);
 });
 
 test("the budget does not limit a failover", () => {

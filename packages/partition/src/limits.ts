@@ -14,6 +14,8 @@ export const waitingReadsMax = 10_000;
 /** A range read is heavy once it has read this many bytes. A node continues only a few heavy reads at a time. */
 export const heavyReadBytesMin = 32 << 10;
 export const heavyReadsMax = 2;
+/** The vector searches that a node runs at a time, each in another partition. */
+export const searchesMax = 4;
 /** A node's maximum memory for vector indexes: about 500,000 vectors of 384 dimensions. */
 export const vectorBytesMax = 2 ** 30;
 /** The time since their last search after which a partition's vectors may be evicted for another's. */

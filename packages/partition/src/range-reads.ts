@@ -42,7 +42,7 @@ export interface RangeReads {
 }
 
 export function createRangeReads(deps: PartitionDeps, state: ReplicaState): RangeReads {
-  const { clock, readScheduler: { open, heavy } = createReadScheduler(clock) } = deps;
+  const { clock, readScheduler: { open, heavy, search } = createReadScheduler(clock) } = deps;
   const vectors = createVectorReads(deps, state);
   const searches = new Set<Progress>();
 
@@ -64,6 +64,7 @@ export function createRangeReads(deps: PartitionDeps, state: ReplicaState): Rang
   const serve: RangeReads["serve"] = (read, done) => {
     const { partition } = state.descriptor;
     const until = (clock.now() + (read.deadline ?? Infinity)) / 2;
+    const slots = isSearch(read.command) ? search : open;
     let queuedMs = 0;
     let isHeavy = false;
     const pause: Progress["pause"] = (bytes, next) => {
@@ -80,10 +81,10 @@ export function createRangeReads(deps: PartitionDeps, state: ReplicaState): Rang
     };
     const finish: Progress["finish"] = (outcome, firstKey) => {
       if (isHeavy) heavy.release(partition);
-      open.release(partition);
+      slots.release(partition);
       done({ status: "ok", outcome, firstKey, queuedMs });
     };
-    open.acquire({
+    slots.acquire({
       partition, until,
       done(hasSlot, waitedMs) {
         queuedMs = waitedMs;

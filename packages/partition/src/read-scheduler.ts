@@ -4,17 +4,20 @@
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import { FairQueue } from "@azimuth/foundation/fair-queue.ts";
-import { heavyReadsMax, openReadsMax, openReadsPerPartitionMax, waitingReadsMax } from "./limits.ts";
+import { heavyReadsMax, openReadsMax, openReadsPerPartitionMax, searchesMax, waitingReadsMax } from "./limits.ts";
 
 export interface ReadScheduler {
   readonly open: ReadSlots;
   readonly heavy: ReadSlots;
+  /** A vector search takes one of these instead, because it is always heavy. */
+  readonly search: ReadSlots;
 }
 
 export function createReadScheduler(clock: Clock): ReadScheduler {
   return {
     open: new ReadSlots(clock, { total: openReadsMax, perPartition: openReadsPerPartitionMax }),
     heavy: new ReadSlots(clock, { total: heavyReadsMax, perPartition: heavyReadsMax }),
+    search: new ReadSlots(clock, { total: searchesMax, perPartition: 1 }),
   };
 }
 

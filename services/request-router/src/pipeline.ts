@@ -157,7 +157,7 @@ async function runWithPermit(
         const deadline = deps.clock.now() + deadlineMs;
         return await execute(pacedIfLarge(deps, plan, permit, deadline), plan, {
           trace, deadline, requestToken, firstAttempt, answeredBy, requestState, onRetry, mayPlanAgain, span,
-          onRemoteWait: permit?.suspend, onServed: permit?.onServed,
+          onRemoteWait: permit?.suspend, onServed: permit?.onServed, expectedBytes: permit?.expectedBytes,
           isNeverShed: loadShedder === undefined, client: loadShedder && request.client,
         });
       } catch (error) {

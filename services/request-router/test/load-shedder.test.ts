@@ -124,6 +124,16 @@ for (const [kind, roundTripMs] of [["batch", 300], ["transact-write", 1200]] as 
   });
 }
 
+test("few pages of an unknown size run at once, and more when they prove small", async () => {
+  const { time, send, serve, inFlight } = setUp();
+  send(32, { kind: "range-read" });
+  await time.advance(stepMs);
+  assert.equal(inFlight.length, 4);
+  serve(4, { bytes: 100 });
+  await time.advance(stepMs);
+  assert.equal(inFlight.length, 28);
+});
+
 test("a flow's weight follows the size of its responses", async () => {
   const { time, send, serve, inFlight } = setUp();
   send(1, { kind: "range-read" });
@@ -148,11 +158,11 @@ test("a page of another partition gets the next turn, while the queue of a hot o
   const { time, send, serve, inFlight } = setUp();
   const heavy = { kind: "range-read", bytes: 250_000 };
   await time.advance(1000, () => send(1, heavy));
-  send(4, { ...heavy, partition: 2 });
+  send(2, { ...heavy, partition: 2 });
   await time.advance(500, () => send(1, heavy));
   serve(1, { isDistant: true });
   await time.advance(stepMs);
-  assert.equal(inFlight.filter(({ partition }) => partition === 2).length, 4);
+  assert.equal(inFlight.filter(({ partition }) => partition === 2).length, 2);
 });
 
 test("requests that wait for a leader do not block others, up to 32 MB", async () => {

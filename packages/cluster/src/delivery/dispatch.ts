@@ -27,7 +27,7 @@ import type { PartitionRecord } from "../map/cluster-map.ts";
 import type { ReportedSplit } from "../map/halves.ts";
 import { addressOf, partitionAt, type Address, type Command } from "./address.ts";
 import { ReplicaChoice, type ReplicaChoiceDeps } from "./replica-choice.ts";
-import { RetryBudget } from "./retry-budget.ts";
+import { RetryBudget, tokensFor } from "./retry-budget.ts";
 import { RetryCauses } from "./retry-causes.ts";
 
 export interface DispatchContext {
@@ -50,6 +50,8 @@ export interface DispatchContext {
   readonly isNeverShed?: boolean;
   /** The client's connection. A read is not retried for a client that has gone. */
   readonly client?: { readonly isGone: boolean } | undefined;
+  /** The estimate of how much the request reads or writes. */
+  readonly expectedBytes?: number | undefined;
   /** Called before each retry that follows a pause. After a timeout, the last attempt may still be running. */
   readonly onRetry?: (isAfterTimeout?: boolean) => void;
   /** Called when a node has executed or shed an attempt, with the time for which it waited there. */
@@ -259,7 +261,7 @@ class Delivery {
       this.#turn++;
       return this.#refreshThenRetry();
     }
-    if (this.#timedOutAt.length > 0 && !this.#budget.take(node)) {
+    if (this.#timedOutAt.length > 0 && !this.#budget.take(node, this.#retryTokens())) {
       this.#turn++;
       return this.#attemptAfterPause();
     }
@@ -293,13 +295,17 @@ class Delivery {
       if (span !== undefined) this.#endAttempt(span, partition, result);
       if (this.#hasEnded) return;
       if (result.kind === "timeout") this.#timedOutAt = [...this.#timedOutAt, node];
-      else if (this.#wasRetryNeeded()) this.#budget.refund(node);
+      else if (this.#wasRetryNeeded()) this.#budget.refund(node, this.#retryTokens());
       if (result.kind !== "response") {
         this.#retryCauses.noteSilence(name, result);
         return this.#lost(partition, result.kind === "timeout");
       }
       this.#handleResponse(partition, node, name, result);
     });
+  }
+
+  #retryTokens(): number {
+    return this.#payload.command?.kind === "range-read" ? tokensFor(this.#context.expectedBytes ?? 0) : 1;
   }
 
   #mayBeShed(): boolean {

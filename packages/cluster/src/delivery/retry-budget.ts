@@ -1,10 +1,16 @@
 // Limits the attempts that follow a timeout. The earlier attempt may still be running, so such a retry can multiply the
-// load of a cluster that is merely slow. Each takes a token from the bucket of the node to which it goes. A retry that
-// was needed returns its token, so a failover can move any number of requests.
+// load of a cluster that is merely slow. Each takes tokens from the bucket of the node to which it goes. A retry that
+// was needed returns them, so a failover can move any number of requests.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 
 const tokensMax = 100;
 const tokensPerSecond = 5;
+const bytesPerToken = 16 << 10;
+
+/** Returns the cost of retrying a read of this size. A full bucket allows two of the largest. */
+export function tokensFor(bytes: number): number {
+  return Math.min(tokensMax / 2, 1 + Math.floor(bytes / bytesPerToken));
+}
 
 interface Bucket {
   tokens: number;
@@ -19,16 +25,16 @@ export class RetryBudget {
     this.#clock = clock;
   }
 
-  /** Takes a token, or returns false if there is none. */
-  take(node: number): boolean {
+  /** Takes tokens, or returns false if there are too few. */
+  take(node: number, tokens: number): boolean {
     const bucket = this.#bucketOf(node);
-    if (bucket.tokens < 1) return false;
-    bucket.tokens--;
+    if (bucket.tokens < tokens) return false;
+    bucket.tokens -= tokens;
     return true;
   }
 
-  refund(node: number): void {
-    this.#bucketOf(node).tokens++;
+  refund(node: number, tokens: number): void {
+    this.#bucketOf(node).tokens += tokens;
   }
 
   #bucketOf(node: number): Bucket {

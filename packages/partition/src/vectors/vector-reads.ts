@@ -133,13 +133,14 @@ export function createVectorReads(deps: PartitionDeps, state: ReplicaState): Vec
     searchesRunning++;
     const resume = (): void => {
       const step = searching.next();
-      if (step.done !== true) return clock.defer(resume);
+      if (step.done !== true) return void clock.after(0, resume);
       searchesRunning--;
       if (step.value.way === "graph") probe("a search was answered by a graph");
       vectors?.searched(step.value.way);
       found(step.value.nearest);
     };
-    resume();
+    // Timers let I/O run between any two steps, whereas deferred work runs in series.
+    clock.after(0, resume);
   }
 
   function findInEngine(opened: VectorSearch, engine: EngineReader, range: RowRange, found: Found): void {

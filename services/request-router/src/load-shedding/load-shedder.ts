@@ -50,6 +50,8 @@ const limitSettings = {
 /** The least weights of reads of unknown size. They bound a burst of heavy ones that no estimate has foreseen. */
 const pageCommands = 8;
 const searchCommands = 32;
+/** The assumed size of a flow's first pages. An export begins with many full ones at once. */
+const firstPageBytes = 512 << 10;
 /** A transaction sends two commands for each item. */
 const transactionSteps = 2;
 
@@ -90,7 +92,8 @@ export function createLoadShedder(deps: LoadShedderDeps, timeLimitMs: number): L
       if (work === undefined) return undefined;
       const queues = queuesByNode[work.node] ??= {};
       const queue = queues[plan.kind] ??= new RequestQueue(ofSmall, limitSettings[plan.kind]);
-      const flow = flows.of(target.operation, work.flowId);
+      const assumedBytes = plan.kind === "range-read" ? firstPageBytes / pageCommands : 0;
+      const flow = flows.of(target.operation, work.flowId, assumedBytes);
       return queue.enter({ flow, commands: work.commands, bodyBytes: body.length, client });
     },
   };

@@ -14,13 +14,19 @@ const flowsMax = 10_000;
 export class Flow {
   /** The mean size of a command, once one has completed. */
   #bytes: number | undefined;
+  readonly #assumedBytes: number;
+
+  /** `assumedBytes` is the size of a command until then. */
+  constructor(assumedBytes = 0) {
+    this.#assumedBytes = assumedBytes;
+  }
 
   weigh(commands: number, bodyBytes: number): number {
     return commands + Math.floor(this.expectedBytes(commands, bodyBytes) / bytesPerWeight);
   }
 
   expectedBytes(commands: number, bodyBytes: number): number {
-    return Math.max(bodyBytes, commands * (this.#bytes ?? 0));
+    return Math.max(bodyBytes, commands * (this.#bytes ?? this.#assumedBytes));
   }
 
   measured(bytesPerCommand: number): void {
@@ -33,12 +39,12 @@ export class Flows {
   readonly #flowsByOperation = new Map<string, Map<number, Flow>>();
 
   /** `id` is the partition, or a batch's table. */
-  of(operation: string, id: number): Flow {
+  of(operation: string, id: number, assumedBytes = 0): Flow {
     let flowById = this.#flowsByOperation.get(operation);
     // Deleted partitions leave their flows behind, and an estimate is soon learned again.
     if (flowById === undefined || flowById.size > flowsMax) this.#flowsByOperation.set(operation, flowById = new Map());
     let flow = flowById.get(id);
-    if (flow === undefined) flowById.set(id, flow = new Flow());
+    if (flow === undefined) flowById.set(id, flow = new Flow(assumedBytes));
     return flow;
   }
 }

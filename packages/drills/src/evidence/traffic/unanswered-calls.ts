@@ -5,21 +5,34 @@ import type { Call } from "./calls.ts";
 
 export interface UnansweredCall
   extends Pick<RequestRecord, "invocation" | "client" | "operation" | "tables" | "began" | "ended"> {
-  readonly attempts: number;
+  readonly attempts: readonly UnansweredAttempt[];
+}
+
+export interface UnansweredAttempt extends Pick<RequestRecord, "began" | "ended"> {
+  /** The HTTP client's reason, such as ECONNREFUSED. */
+  readonly reason: string;
 }
 
 const idPrefix = "unanswered-";
+const connectFailures = ["ECONNREFUSED", "EHOSTUNREACH", "ENETUNREACH", "ENOTFOUND", "EAI_AGAIN"];
 
-/** Returns a record of the last attempt of each call that no router has recorded at all. */
+/** Returns a record of each attempt of the calls that no router has recorded at all. */
 export function recordsOfUnanswered(
   calls: readonly UnansweredCall[], recorded: readonly RequestRecord[],
 ): readonly RequestRecord[] {
   if (calls.length === 0) return [];
   const known = new Set(recorded.map(({ invocation }) => invocation));
-  return calls.filter(({ invocation }) => !known.has(invocation)).map(({ attempts, ...call }) => ({
-    ...call, number: 0, requestId: idPrefix + call.invocation, attempt: attempts, keys: [], status: 0,
-    error: connectionErrors.refused, replicas: "", hindrances: 0, disturbance: null,
-  }));
+  return calls.filter(({ invocation }) => !known.has(invocation)).flatMap(({ attempts, ...call }) =>
+    attempts.map(({ began, ended, reason }, position) => ({
+      ...call, began, ended, number: 0, requestId: `${idPrefix}${call.invocation}-${position + 1}`,
+      attempt: position + 1, keys: [], status: 0, error: errorOf(reason), replicas: "", hindrances: 0,
+      disturbance: null,
+    })));
+}
+
+function errorOf(reason: string): string {
+  if (reason.startsWith("no response within")) return connectionErrors.gaveUp;
+  return connectFailures.includes(reason) ? connectionErrors.refused : reason;
 }
 
 export function reachedRouter({ attempts }: Call): boolean {

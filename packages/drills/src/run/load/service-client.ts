@@ -9,7 +9,7 @@ import {
   isRetryable, isThrottling, replicatedWriteConflict, sendSigned, type Service,
 } from "@azimuth/operator/signed-client.ts";
 import { sleep } from "@azimuth/harness/sleep.ts";
-import type { UnansweredCall } from "../../evidence/traffic/unanswered-calls.ts";
+import type { UnansweredAttempt, UnansweredCall } from "../../evidence/traffic/unanswered-calls.ts";
 
 export interface ServiceDeps {
   readonly clock: Clock;
@@ -88,24 +88,25 @@ export class ServiceClient {
     const { retries, backoffMs, onFailure } = this.#policy;
     const began = clock.wallNow();
     let failure = "";
-    let hasResponse = false;
+    const unanswered: UnansweredAttempt[] = [];
     for (let attempt = 1; attempt <= retries + 1; attempt++) {
       if (attempt > 1) {
         const base = isThrottling(failure) ? throttledBackoffFactor * backoffMs : backoffMs;
         await sleep(clock, random.next() * base * 2 ** (attempt - 1));
       }
       const region = route?.region() ?? this.#service.region;
+      const sentAt = clock.wallNow();
       const answer = await this.#attempt(operation, input, { invocation, attempt, region, route });
       // A conflict with another region's write says nothing about the health of this one.
       route?.report(region, answer.kind === "failed" && !answer.reason.startsWith(replicatedWriteConflict));
       if (answer.kind !== "failed") return answer;
       failure = answer.reason;
-      hasResponse ||= answer.isUnanswered !== true;
+      if (answer.isUnanswered) unanswered.push({ began: sentAt, ended: clock.wallNow(), reason: failure });
       onFailure?.(failure);
     }
-    if (!hasResponse) {
+    if (unanswered.length === retries + 1) {
       this.#deps.onUnanswered?.({
-        invocation, operation, began, ended: clock.wallNow(), attempts: retries + 1, tables: tablesIn(input),
+        invocation, operation, began, ended: clock.wallNow(), attempts: unanswered, tables: tablesIn(input),
         client: `azimuth-drill ${this.name}`,
       });
     }

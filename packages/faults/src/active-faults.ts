@@ -21,7 +21,7 @@ export interface DeliveredFault<Kind extends FaultKind = FaultKind> {
   readonly restMs: number | null;
 }
 
-const none: readonly never[] = [];
+const none: readonly never[] = Array.of<never>();
 
 export class ActiveFaults {
   readonly #clock: Clock;

@@ -206,6 +206,8 @@ export interface RegionView extends RegionDetails {
   readonly endpoint: string;
   /** The changes of its eventually consistent global tables that other regions have not acknowledged. */
   readonly backlogs: readonly ReplicationBacklog[];
+  /** Its strongly consistent global tables, each with the regions of its other voters; absent if it has none. */
+  readonly strongTables?: readonly { readonly table: string; readonly peers: readonly string[] }[];
   /** "down" means that it cannot serve requests. "cut off" means that it can, but reaches no other region. */
   readonly state: "up" | "degraded" | "cut off" | "down";
 }

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Fault } from "@azimuth/faults/fault.ts";
 import { assessAvailability, type AvailabilityEvidence } from "../src/availability/assess-availability.ts";
+import { regionViews } from "../src/regions/region-status.ts";
 import { isolated, modelStatus, zoneOf, type Damage } from "./model-cluster.ts";
 
 const endpoint = { silence: undefined, checks: 5, failed: 0 };
@@ -86,4 +87,44 @@ test("requests wait for an election, and fail if it stalls", async () => {
 test("failures of real requests count although nothing explains them", async () => {
   const { sentence } = await answer({}, { traffic: { succeeded: 7, failed: 3, error: "ThrottlingException" } });
   assert.equal(sentence, "Some requests fail: 3 of the last 10 got ThrottlingException.");
+});
+
+test("a delay of some responses, or a partial batch, is no delay of all responses", async () => {
+  const late = { kind: "answers", disturbance: "late", ms: 50 } as const;
+  assert.match((await answer({}, active(late))).sentence, /^Responses are delayed/);
+  assert.match((await answer({}, active({ ...late, percent: 5 }))).sentence, /^Some responses are delayed/);
+  assert.match((await answer({}, active({ kind: "answers", disturbance: "partly" }))).sentence, /^Some batches/);
+});
+
+test("transactions need the ledger's quorum, and the reads of a global index need only a replica", async () => {
+  const whole = await modelStatus({ nodeCount: 3 });
+  const withLost = async (table: string, more: object = {}) => {
+    const lost = { ...whole.partitions[0]!, group: 9, table, quorum: false, leader: null, ...more };
+    return (await answer({}, { status: { ...whole, partitions: [...whole.partitions, lost] } })).sentence;
+  };
+  assert.match(await withLost("$transactions"), /^Some transactions fail/);
+  assert.equal(await withLost("Things/ByName"), "Requests succeed.");
+  assert.match(await withLost("Things/ByName", { replicas: [] }), /^Some reads of global indexes fail/);
+});
+
+test("a strongly consistent global table fails in a region that replicates with no other voter", async () => {
+  const [whole, dead] = [await modelStatus({}), await modelStatus({ down: routers })];
+  const global = { name: "Things", replicas: [{ region: "a" }, { region: "b" }], witnesses: [{ region: "c" }] };
+  const sentenceOf = async ({ consistency = "STRONG", cutFromA = "", down = "" }, pause?: object) => {
+    const views = regionViews(["a", "b", "c"].map((name) => {
+      const tables = [{ name: name === "c" ? "$witness-1" : "Things", global: { ...global, consistency, region: name } }];
+      const links = ["b", "c"].map((region) => ({ region, isCut: name === "a" && cutFromA.includes(region), faults: [] }));
+      return { ...(down.includes(name) ? dead : whole), name, endpoint: "", backlogs: [], routerBodies: [{ tables, links }] };
+    }));
+    const faults = pause && active({ kind: "pause-replication", ...pause });
+    return (await answer({}, { status: { ...whole, ...views }, endpoint: undefined, ...faults })).sentence;
+  };
+  const failure = "writes and consistent reads fail in a: the strongly consistent table Things has no quorum of regions.";
+  assert.equal(await sentenceOf({ cutFromA: "bc" }), `Some ${failure}`);
+  assert.equal(await sentenceOf({}, { target: "a" }), `Some ${failure}`);
+  assert.equal(await sentenceOf({ down: "bc" }), `Requests fail in b and c: no router responds; some ${failure}`);
+  for (const sentence of await Promise.all([
+    sentenceOf({ cutFromA: "b" }), sentenceOf({ cutFromA: "bc", consistency: "EVENTUAL" }),
+    sentenceOf({}, { target: "c" }), sentenceOf({}, { target: "a", table: "Others" }),
+  ])) assert.equal(sentence, "Requests succeed.");
 });

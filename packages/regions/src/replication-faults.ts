@@ -32,7 +32,7 @@ export function replicationFaultsBetween(faults: ActiveFaults, regions: Replicat
     .filter((fault) => covers(fault, { regions, table: fault.table ?? "" }));
 }
 
-function covers({ target, from, table }: ReplicationScope, path: ReplicationPath): boolean {
+export function covers({ target, from, table }: ReplicationScope, path: ReplicationPath): boolean {
   return (table ?? path.table) === path.table &&
     [target, from].every((region) => region === undefined || path.regions.includes(region));
 }

@@ -57,6 +57,7 @@ interface Second {
   longestMs: number;
   /** The attempts that failed, except those whose client had already gone on to another router. */
   errors: number;
+  errorNames?: Set<string>;
   /** The latency samples, or undefined once they are discarded. */
   durations: number[] | undefined;
   /** The percentiles of the samples, cleared when one is added. */
@@ -83,7 +84,8 @@ export class TrafficLine {
   readonly after: Record<string, number> = {};
   /** The unanswered calls of the console's own load, until it is clear that no router has recorded them. */
   readonly #unansweredByInvocation = new Map<string | null, UnansweredCall>();
-  #lastError = "";
+  /** The end of the last recorded failure of each recent call. */
+  readonly #failedAtByInvocation = new Map<string | null, number>();
 
   /** Adds a router's records. `sentAt` and `receivedAt` are the local times of the poll and of its response. */
   take(records: BriefRequests, receivedAt: number, sentAt: number = receivedAt): void {
@@ -126,18 +128,19 @@ export class TrafficLine {
 
   /** Counts a call of the console's own load as failed, unless a router has a record of it. */
   takeUnanswered(call: UnansweredCall): void {
-    const isRecorded = [...this.#open.keys()].some((callId) => callId.endsWith(`\n${call.invocation}`));
-    if (!isRecorded) this.#unansweredByInvocation.set(call.invocation, call);
+    if (!this.#failedAtByInvocation.has(call.invocation)) this.#unansweredByInvocation.set(call.invocation, call);
   }
 
   recent(now: number): RecentTraffic {
-    const recent = { succeeded: 0, failed: 0, error: this.#lastError };
+    const recent = { succeeded: 0, failed: 0 };
+    const names = new Set<string>();
     for (let age = 0; age < recentSeconds; age++) {
-      const { answered = 0, errors = 0 } = this.#seconds.get(Math.floor(now / secondMs) - age) ?? {};
+      const { answered = 0, errors = 0, errorNames = [] } = this.#seconds.get(Math.floor(now / secondMs) - age) ?? {};
       recent.succeeded += answered;
       recent.failed += errors;
+      for (const name of errorNames) names.add(name);
     }
-    return recent;
+    return { ...recent, error: [...names].toSorted().join(" or ") };
   }
 
   save(): SavedTraffic {
@@ -187,7 +190,9 @@ export class TrafficLine {
     addDuration(second, ended - first);
     if (!hasFailed(request)) return void second.answered++;
     second.errors++;
-    this.#lastError = request.status === 0 ? "no response" : request.error ?? `HTTP ${request.status}`;
+    second.errorNames ??= new Set();
+    second.errorNames.add(request.status === 0 ? "no response" : request.error ?? `HTTP ${request.status}`);
+    this.#failedAtByInvocation.set(request.invocation, ended);
     // Without an invocation id, a retry cannot be distinguished from a new call.
     if (callId === undefined || !isFailure(request)) second.failed++;
     else this.#open.set(callId, { began: first, ended, second, isFailed: false });
@@ -238,6 +243,7 @@ export class TrafficLine {
     }
     for (const [name, { ended }] of this.#open) if (ended < now - callMsMax) this.#open.delete(name);
     for (const [name, { ended }] of this.#retried) if (ended < now - callMsMax) this.#retried.delete(name);
+    for (const [id, at] of this.#failedAtByInvocation) if (at < now - callMsMax) this.#failedAtByInvocation.delete(id);
   }
 }
 

@@ -85,3 +85,16 @@ test("an attempt whose retry another router has served is not a failed call, in 
   line.take(records("a", 20_000), 20_000);
   assert.deepEqual(line.sum(9_000, 9_000), { answered: 1, failed: 0, retries: 1, longestMs: 10 });
 });
+
+test("the recent failures are named by all of their errors, and a load's recorded call is not counted again", () => {
+  const line = new TrafficLine();
+  const failures = [
+    request(1, 1_000, { status: 500, error: "InternalServerError" }),
+    request(2, 4_000, { status: 400, error: "ThrottlingException" }), request(3, 5_000, { status: 0 }),
+  ];
+  line.take(records("a", 5_000, ...failures), 5_000);
+  assert.deepEqual(line.recent(5_000), { succeeded: 0, failed: 2, error: "ThrottlingException or no response" });
+  for (const number of [3, 4]) line.takeUnanswered({ ...request(number, 5_000), attempts: [] });
+  line.take(records("a", 20_000), 20_000);
+  assert.equal(line.sum(5_000, 5_000).failed, 2);
+});

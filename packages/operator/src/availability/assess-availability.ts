@@ -8,6 +8,7 @@ import type { Availability, ClusterStatus, RegionDetails, RouterView } from "../
 import { faultImpairments } from "./fault-impairments.ts";
 import { failing, unknown, type Impairment } from "./impairment.ts";
 import { partitionImpairments } from "./partition-impairments.ts";
+import { strongTableImpairments } from "./strong-table-impairments.ts";
 
 export interface AvailabilityEvidence {
   readonly status: ClusterStatus;
@@ -31,7 +32,7 @@ export interface EndpointHealth {
 export interface RecentTraffic {
   readonly succeeded: number;
   readonly failed: number;
-  /** The name of the last error. */
+  /** The names of their errors, joined with "or". */
   readonly error: string;
 }
 
@@ -59,10 +60,12 @@ function worstOf(impairments: readonly Impairment[]): Impairment | undefined {
 }
 
 function impairmentsOfRegions(evidence: AvailabilityEvidence): readonly Impairment[] {
-  const { regions = [], others } = evidence.status;
+  const { regions = [], links = [], others } = evidence.status;
   const found = regions.flatMap((region, position) => {
     const stalled = position === 0 ? evidence.stalled : undefined;
-    const impairment = worstOf(regionImpairments(region, { ...evidence, stalled }));
+    const impairment = worstOf([
+      ...regionImpairments(region, { ...evidence, stalled }), ...strongTableImpairments(region, links, evidence.faults),
+    ]);
     return impairment === undefined ? [] : [{ ...impairment, region: region.name }];
   });
   const isTotal = found.filter(({ state }) => state === "unavailable").length === regions.length;
@@ -70,9 +73,16 @@ function impairmentsOfRegions(evidence: AvailabilityEvidence): readonly Impairme
     failing({ isTotal: true, requests: "requests to the common endpoint" }, `the gateway is ${state}`));
   const worst = worstOf(found);
   if (worst === undefined) return gateways;
-  const names = found.filter(({ effect }) => effect === worst.effect).map(({ region }) => region);
   const state = worst.state === "unavailable" && !isTotal ? "partial" : worst.state;
-  return [...gateways, { state, effect: `${worst.effect} in ${names.join(" and ")}`, cause: worst.cause }];
+  const effectIn = (one: Impairment): string =>
+    `${one.effect} in ${found.filter((other) => isAlike(one, other)).map(({ region }) => region).join(" and ")}`;
+  // A region that the sentence left out would seem to serve requests.
+  const further = found.filter((one) => !isAlike(one, worst)).map((one) => `${effectIn(one)}: ${one.cause}`);
+  return [...gateways, { state, effect: effectIn(worst), cause: [worst.cause, ...new Set(further)].join("; ") }];
+}
+
+function isAlike(one: Impairment, other: Impairment): boolean {
+  return one.effect === other.effect && one.cause === other.cause;
 }
 
 function regionImpairments(region: RegionDetails, evidence: AvailabilityEvidence): readonly Impairment[] {

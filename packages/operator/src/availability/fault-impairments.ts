@@ -8,7 +8,7 @@ import { failing, type Impairment } from "./impairment.ts";
 
 type RequestFault = Extract<Fault, { readonly kind: "answers" | "endpoint" }>;
 
-const delayingEffects = ["late", "trickle", "partly"];
+const delayingEffects = ["late", "trickle"];
 /** These spare open connections, or the clients that ignore checksums. */
 const selectiveEffects = ["no-new-connections", "wrong-crc32"];
 
@@ -26,7 +26,11 @@ export function faultImpairments(
     if (percent === 0 || isLimited || !routers.some((name) => processes.includes(name))) return [];
     const effect = fault.kind === "answers" ? fault.disturbance : fault.effect;
     const cause = `a fault is active (${describeFault(fault)})`;
-    if (delayingEffects.includes(effect)) return [{ state: "delayed", effect: "responses are delayed", cause }];
+    if (effect === "partly") return [{ state: "delayed", effect: "some batches are processed only in part", cause }];
+    if (delayingEffects.includes(effect)) {
+      const isTotal = percent === 100 && matchesAll(fault) && routers.every((name) => processes.includes(name));
+      return [{ state: "delayed", effect: `${isTotal ? "" : "some "}responses are delayed`, cause }];
+    }
     if (percent === 100 && matchesAll(fault) && !selectiveEffects.includes(effect)) {
       for (const name of processes) failingRouters.add(name);
     }

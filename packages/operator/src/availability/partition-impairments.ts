@@ -1,6 +1,7 @@
 // Finds the partitions that cannot serve requests: those without a quorum, without a leader that the routers reach, or
 // without a majority of working disks. Eventually consistent reads need only one replica, so they are named apart.
 import type { CurrentFault } from "@azimuth/faults/fault.ts";
+import { ledgerTableName } from "@azimuth/operations/transactions/transaction-ledger.ts";
 import type { PartitionView, RegionDetails } from "../cluster-status.ts";
 import { strengthOf } from "./fault-impairments.ts";
 import { failing, requestDeadlineMs, type Impairment } from "./impairment.ts";
@@ -32,18 +33,28 @@ export function partitionImpairments(evidence: PartitionEvidence): readonly Impa
   const full = nodes.filter(({ isDiskFull }) => isDiskFull).map(({ name }) => name);
   const waiting = withoutReachableLeader({ ...evidence, partitions: used });
   const isControlDown = partitions.some(({ group, quorum }) => group === 0 && !quorum);
+  const ledger = partitions.filter(({ table, voters }) => table === ledgerTableName && voters > 0);
+  const isLedgerDown = ledger.some((partition) =>
+    !partition.quorum || stalled.has(partition.group) || needsOneOf(partition, slowerThan(requestDeadlineMs)));
+  const isIndexDown = partitions.some((partition) => isOfIndex(partition) && partition.replicas.length === 0);
   return [
     ...fail("requests", used.filter(({ replicas }) => replicas.length === 0), "no running replica"),
     ...fail(needingLeader, used.filter(({ quorum }) => !quorum), "no quorum"),
     ...fail(needingLeader, waiting.filter(({ group, quorum }) => !quorum || stalled.has(group)), "no reachable leader"),
     ...fail("writes of new data", dependingOn(full), "too few replicas with disk space"),
     ...fail("writes", dependingOn(slowerThan(requestDeadlineMs)), "too few disks that sync in time"),
+    ...isLedgerDown ? [transactionsFail] : [],
+    ...isIndexDown ? [indexReadsFail] : [],
     ...isControlDown ? [tablesCannotChange] : [],
     ...wait("requests wait", waiting, "no reachable leader"),
     ...wait("writes are slow", dependingOn(slowerThan(1)), "no quorum without a slow disk"),
   ];
 }
 
+const transactionsFail =
+  failing({ isTotal: false, requests: "transactions" }, "a partition of the transaction ledger cannot commit");
+const indexReadsFail =
+  failing({ isTotal: false, requests: "reads of global indexes" }, "a partition of an index has no running replica");
 const tablesCannotChange: Impairment =
   { state: "partial", effect: "requests that create or change tables fail", cause: "the control plane has no quorum" };
 
@@ -58,8 +69,14 @@ export function withoutReachableLeader(
 
 /** Without a table, clients can use only the control plane. A partition without voters is still being created. */
 function partitionsOfClients(partitions: readonly PartitionView[]): readonly PartitionView[] {
-  const ofTables = partitions.filter(({ table, voters }) => table !== null && !table.startsWith("$") && voters > 0);
+  const ofTables = partitions.filter((partition) => !isOfIndex(partition))
+    .filter(({ table, voters }) => table !== null && !table.startsWith("$") && voters > 0);
   return ofTables.length > 0 ? ofTables : partitions.filter(({ group }) => group === 0);
+}
+
+/** No request needs the quorum of a global index: its changes wait in a queue, and it has no consistent reads. */
+function isOfIndex({ table }: PartitionView): boolean {
+  return table?.includes("/") === true;
 }
 
 /** Returns whether every quorum of the partition includes one of these nodes. */

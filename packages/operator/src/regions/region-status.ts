@@ -39,14 +39,26 @@ export async function collectBacklogs(
 
 export function regionViews(responses: readonly RegionResponses[]): Required<Pick<ClusterStatus, "regions" | "links">> {
   const links = responses.flatMap((one, at) => responses.slice(at + 1).map((other) => linkView(one, other)));
-  const regions = responses.map(({ routerBodies: _, ...region }): RegionView => {
+  const regions = responses.map(({ routerBodies, ...region }): RegionView => {
     const own = links.filter((link) => link.regions.includes(region.name));
     const isCutOff = own.some(({ state }) => state === "cut") && own.every(({ state }) => /cut|down/.test(state));
     const isWhole = [...region.nodes, ...region.routers]
       .every(({ state, cutOffFrom }) => state === "running" && cutOffFrom.length === 0);
-    return { ...region, state: isDown(region) ? "down" : isCutOff ? "cut off" : isWhole ? "up" : "degraded" };
+    const state = isDown(region) ? "down" : isCutOff ? "cut off" : isWhole ? "up" : "degraded";
+    const strongTables = strongTablesIn(routerBodies.find((body) => body !== undefined));
+    return { ...region, ...(strongTables.length > 0 && { strongTables }), state };
   });
   return { regions, links };
+}
+
+/** Leaves out the records of witnesses, which serve no requests. */
+function strongTablesIn(routerBody: unknown): NonNullable<RegionView["strongTables"]> {
+  return (listAt(routerBody, "tables") as readonly TableDefinition[]).flatMap(({ name, global }) => {
+    if (global?.consistency !== "STRONG" || name !== global.name) return [];
+    const voters = [...global.replicas, ...global.witnesses].map(({ region }) => region);
+    const peers = voters.filter((region) => region !== global.region);
+    return peers.length === 0 ? [] : [{ table: name, peers }];
+  });
 }
 
 function isDown({ routers, partitions }: RegionDetails): boolean {

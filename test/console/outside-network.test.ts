@@ -41,6 +41,19 @@ test("the connections that a dead process or an injected fault has broken are no
   assert.deepEqual(await partitionsAfter({ broken: isolated("node-1") }, [loss]), []);
 });
 
+test("a connection that is slow to reopen is no partition, even beside an unrelated one or an injected fault", async () => {
+  const loss = { id: "1", fault: { kind: "loss", target: "node-3", percent: 100 }, processes: ["node-3"], since: 0, until: null } as const;
+  for (const [others, injected] of [[[["node-3", "node-4"]], []], [isolated("node-3"), [loss]]] as const) {
+    const log = new OutsideFaultLog([]);
+    const watch = new PartitionWatch(log);
+    watch.observe(await modelStatus({}), []);
+    for (let lostMs = 0; lostMs <= 16_000; lostMs += 2_000) {
+      watch.observe(await modelStatus({ broken: [["node-1", "node-2"], ...others], at: 30_000 + lostMs, lostMs }), injected);
+      assert.equal(log.faults.length, lostMs < 15_000 ? 0 : 1, `after ${lostMs} ms`);
+    }
+  }
+});
+
 test("a silent endpoint is a fault, unless it is still starting or has no router", async () => {
   const [clock, faults] = [new ManualClock(), new OutsideFaultLog([])];
   let down: readonly string[] = [];

@@ -41,7 +41,8 @@ export class PartitionWatch {
       .filter(({ ends, lostMs }) => Math.min(lostMs, at - seenAt(ends)) >= confirmationMs);
     for (const { ends, lostMs } of unexplained.toSorted((one, other) => other.lostMs - one.lostMs)) {
       // On an overloaded machine a single connection can take several attempts.
-      if (brokenLinks.length === 1 && lostMs < reconnectMsMax) continue;
+      const isSingle = !unexplained.some((other) => other.ends !== ends && mayShareCause(ends, other.ends, running));
+      if (isSingle && lostMs < reconnectMsMax) continue;
       this.#add(ends, at - lostMs - silenceMsMax, running);
     }
     const isRunning = (name: string): boolean => running.some((process) => process.name === name);
@@ -90,4 +91,11 @@ export class PartitionWatch {
       since: known?.since ?? since, ended: null, hasRestarted: false,
     });
   }
+}
+
+/** Returns whether two connections have an end in common, or join the same zones. */
+function mayShareCause(one: Ends, other: Ends, places: readonly Place[]): boolean {
+  const zonesOf = (ends: Ends): string =>
+    ends.map((end) => places.find(({ name }) => name === end)?.zone ?? end).toSorted().join();
+  return one.some((end) => other.includes(end)) || zonesOf(one) === zonesOf(other);
 }

@@ -219,8 +219,9 @@ function watchCluster(
     : new EndpointWatch({ clock, fetchJson, faults: hosts.log }, { url, routers, timeoutMs });
   const watch = new ClusterWatch({ ...deps, hosts, endpoint }, config);
   if (background === undefined) return watch;
-  if (history !== undefined) keepTimeline({ clock, history, watch, outside: hosts.log }, background.signal);
-  for (const each of [hosts, endpoint, watch]) each?.start(background.log, background.signal);
+  const { log, signal } = background;
+  if (history !== undefined) keepTimeline({ clock, log, history, watch, outside: hosts.log }, signal);
+  for (const each of [hosts, endpoint, watch]) each?.start(log, signal);
   return watch;
 }
 

@@ -115,7 +115,7 @@ export class DrillArchive {
   }
 
   #save({ view, verdict, report }: Entry): void {
-    this.#history?.save(savedPrefix + view.id, { view, verdict, report: report?.() } satisfies SavedDrill);
+    this.#history?.save(savedPrefix + view.id, (): SavedDrill => ({ view, verdict, report: report?.() }));
   }
 
   #viewOf({ view, updatedAt }: Entry): DrillView {

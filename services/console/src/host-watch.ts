@@ -149,6 +149,8 @@ export class HostWatch {
         this.log.begin(member, "restart", process.respondedAt);
         this.log.noteRestart(member.name);
       }
+      // The fault may be that of an earlier console, and this one does not know the agent's earlier run.
+      if (process.agent === undefined) this.log.noteRestart(member.name, numberAt(report, "since") ?? -Infinity);
       const crashedAt = numberAt(fieldOf(report, "lastCrash"), "at");
       const hasCrashed = crashedAt !== null && process.agent !== undefined && crashedAt !== process.crashedAt;
       if (hasCrashed && !agent.isShuttingDown) this.log.begin(member, "crash", process.respondedAt);
@@ -175,7 +177,7 @@ export class HostWatch {
     if (process.agent?.failures === 0 && !isDown()) return void (process.failures = 0);
     const result = await this.#deps.fetchJson(`http://${address}/health`, { timeoutMs: this.#timeoutMs });
     const { agent } = process;
-    process.responsesAlone = result.kind === "reply" && agent?.failures ? process.responsesAlone + 1 : 0;
+    process.responsesAlone = result.kind === "reply" && agent?.failures !== 0 ? process.responsesAlone + 1 : 0;
     if (result.kind === "unreachable") return this.#fail(process, result.reason);
     if (agent !== undefined && agent.failures > 0 && agent.reason === addressTaken) {
       return this.#fail(process, addressTaken);

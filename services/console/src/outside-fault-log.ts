@@ -75,9 +75,10 @@ export class OutsideFaultLog {
     this.#activeIdByProcess.set(name, id);
   }
 
-  noteRestart(name: string): void {
+  /** Records a restart in the active fault of this process, unless the process started before that fault. */
+  noteRestart(name: string, startedAt = Infinity): void {
     const fault = this.#faultOf(name);
-    if (fault !== undefined) this.put({ ...fault, hasRestarted: true });
+    if (fault !== undefined && startedAt > fault.since) this.put({ ...fault, hasRestarted: true });
   }
 
   /** Ends the part that this process has in a fault, if it has one. */

@@ -1,6 +1,6 @@
 // Tests that a console on the folder of an earlier one has its timeline and its reports.
 import assert from "node:assert/strict";
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test, type TestContext } from "node:test";
@@ -11,6 +11,8 @@ import type { FetchJson } from "@azimuth/operator/http.ts";
 import { parseMembers } from "@azimuth/operator/members.ts";
 import type { ClusterHistory } from "../src/cluster-watch.ts";
 import { createConsole } from "../src/console.ts";
+import { DrillArchive } from "../src/drill-archive.ts";
+import { parseView } from "../src/drill-view.ts";
 import { openHistoryStore } from "../src/history/real-history-store.ts";
 
 function setUp(context: TestContext) {
@@ -83,4 +85,26 @@ test("a damaged file is logged, and the console starts without it", async (conte
   const { api } = start();
   const { faults } = await api("history") as ClusterHistory;
   assert.deepEqual([await api("drills/runs"), faults.length, warnings.length], [{ runs: [] }, 1, 2]);
+});
+
+test("a copied file, or damage that leaves valid JSON, is not restored, but a reformatted file is", async (context) => {
+  const { start, folder, warnings } = setUp(context);
+  const first = start();
+  const before = await first.api("history");
+  first.stop();
+  const path = join(folder, "timeline.json");
+  const text = readFileSync(path, "utf8");
+  writeFileSync(path, `\uFEFF${JSON.stringify(JSON.parse(text), null, 2).replaceAll("\n", "\r\n")}`);
+  assert.deepEqual([await start().api("history"), warnings.length], [before, 0]);
+  writeFileSync(path, text.replaceAll('"control"', '"contrnl"'));
+  assert.deepEqual([await start().api("history"), warnings.length], [before, 1]);
+  for (const name of ["timeline.json", "timeline-copy.json"]) writeFileSync(join(folder, name), text);
+  assert.deepEqual([await start().api("history"), warnings.length], [before, 2]);
+});
+
+test("a report that cannot be rendered for the history is logged, and throws nothing", (context) => {
+  const { folder, warnings } = setUp(context);
+  const archive = new DrillArchive(new ManualClock(), openHistoryStore(folder, { warn: (message) => void warnings.push(message) }));
+  archive.add(parseView({ id: "cli-1", name: "mine", began: 1 })!, () => assert.fail("a bug in the report"));
+  assert.equal(warnings.length, 1);
 });

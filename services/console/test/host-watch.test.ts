@@ -150,3 +150,16 @@ test("a starved container is one fault however often it falls silent, and a busy
   await pass(1_000);
   assert.deepEqual(seen().map(([, hasEnded]) => hasEnded), [true]);
 });
+
+test("the fault that an earlier console has saved ends with a restart if the process is younger", async () => {
+  const { watch, pass, set, seen } = setUp("refusing");
+  const fault = { cause: "no-response", since: 100, ended: null, hasRestarted: false } as const;
+  watch.log.restore(["node-1", "node-2"].map((name) => ({ ...fault, id: name, sentence: name, processes: [name] })), 150);
+  set("node-1", { processMode: "up" });
+  await pass(1_000);
+  for (const [name, since] of [["node-1", 200], ["node-2", 50]] as const) {
+    set(name, { mode: "up", reply: { processes: [{ name, state: "running", since }] } });
+  }
+  await pass(2_000);
+  assert.deepEqual(seen(), [["node-1", true, true], ["node-2", true, false]]);
+});

@@ -142,10 +142,10 @@ export class ExperimentManager {
     const reports = this.#reports.filter(({ name }) => name !== experiment.name);
     reports.push({ ...experiment, id, fileByExtension: result.fileByExtension });
     while (reports.length > reportsMax || (reports.length > 1 && bytesOf(reports) > keptBytesMax)) reports.shift();
-    this.#history?.save(savedPrefix + id, {
+    this.#history?.save(savedPrefix + id, (): SavedReport => ({
       ...experiment, id,
       files: [...result.fileByExtension].map(([extension, bytes]) => [extension, Buffer.from(bytes).toString()]),
-    } satisfies SavedReport);
+    }));
     for (const old of this.#reports) if (!reports.includes(old)) this.#history?.remove(savedPrefix + old.id);
     this.#reports = reports;
   }

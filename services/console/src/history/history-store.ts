@@ -4,7 +4,7 @@
 export interface HistoryStore {
   /** Calls `restore` with each document whose name has this prefix, in the order of their first writes. */
   load<Document>(prefix: string, restore: (document: Document) => void): void;
-  /** Replaces a document atomically. A name consists of letters, digits, underscores and hyphens. */
-  save(name: string, document: object): void;
+  /** Builds a document and replaces it atomically. A name has only letters, digits, underscores and hyphens. */
+  save(name: string, build: () => object): void;
   remove(name: string): void;
 }

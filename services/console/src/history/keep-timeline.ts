@@ -3,6 +3,7 @@
 import type { LiveFault, UserSecond } from "@azimuth/drills/run/service/live-report.ts";
 import type { OutsideFault } from "@azimuth/faults/outside-fault.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
+import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { ClusterWatch } from "../cluster-watch.ts";
 import type { SavedEvents } from "../event-log.ts";
 import type { SavedCursors } from "../event-reader.ts";
@@ -12,6 +13,7 @@ import type { HistoryStore } from "./history-store.ts";
 
 export interface TimelineDeps {
   readonly clock: Clock;
+  readonly log: Pick<Logger, "unexpected">;
   readonly history: HistoryStore;
   readonly watch: ClusterWatch;
   readonly outside: OutsideFaultLog;
@@ -30,7 +32,7 @@ const name = "timeline";
 const saveEveryMs = 5_000;
 
 /** Saves for the last time when the signal aborts. */
-export function keepTimeline({ clock, history, watch, outside }: TimelineDeps, signal: AbortSignal): void {
+export function keepTimeline({ clock, log, history, watch, outside }: TimelineDeps, signal: AbortSignal): void {
   history.load<Timeline & { readonly savedAt: number }>(name, (saved) => {
     watch.log.restore(saved.log, saved.savedAt);
     watch.eventReader.restore(saved.cursors);
@@ -40,7 +42,7 @@ export function keepTimeline({ clock, history, watch, outside }: TimelineDeps, s
     watch.serviceFaults.restore(saved.serviceFaults, saved.savedAt);
   });
   let savedJson = "";
-  const save = (): void => {
+  const saveChanges = (): void => {
     const timeline: Timeline = {
       serviceFaults: watch.serviceFaults.poll(), log: watch.log.save(), cursors: watch.eventReader.save(),
       traffic: watch.traffic.save(), outsideFaults: outside.faults, users: watch.service.history(0),
@@ -49,7 +51,14 @@ export function keepTimeline({ clock, history, watch, outside }: TimelineDeps, s
     // The time of the last save is the last at which an active fault is known to have lasted.
     if (json === savedJson && timeline.log.faults.every(({ ended }) => ended !== null)) return;
     savedJson = json;
-    history.save(name, { ...timeline, savedAt: clock.wallNow() });
+    history.save(name, () => ({ ...timeline, savedAt: clock.wallNow() }));
+  };
+  const save = (): void => {
+    try {
+      saveChanges();
+    } catch (error) {
+      log.unexpected("saving the timeline", error);
+    }
   };
   const timer = clock.every(saveEveryMs, save);
   signal.addEventListener("abort", () => {

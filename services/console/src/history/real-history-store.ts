@@ -1,13 +1,18 @@
-// Keeps the console's history as JSON files in a folder. A file is `{ version, number, document }`, where the numbers
-// give the order. Files are replaced by a rename and are not synced, so a power failure can lose one.
+// Keeps the console's history as JSON files in a folder. A file is `{ version, number, checksum, document }`, where the
+// numbers give the order. Files are replaced by a rename and are not synced, so a power failure can lose one.
+//
+// The console trusts what it restores, and saves it again, so a damaged document would fail its polls permanently. The
+// checksum keeps such a document out. It covers the name, so that a copy of a file is not restored as well.
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { crc32 } from "node:zlib";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { HistoryStore } from "./history-store.ts";
 
 interface StoredFile<Document> {
   readonly version: number;
   readonly number: number;
+  readonly checksum: number;
   readonly document: Document;
 }
 
@@ -37,8 +42,9 @@ export function openHistoryStore(folder: string, log: Pick<Logger, "warn">): His
         .filter((file) => file.startsWith(prefix) && file.endsWith(extension))
         .map((file) => file.slice(0, -extension.length));
       const files = names.flatMap((name) => attempt(pathOf(name), () => {
-        const file = JSON.parse(readFileSync(pathOf(name), "utf8")) as StoredFile<Document>;
+        const file = JSON.parse(readFileSync(pathOf(name), "utf8").replace(/^\uFEFF/, "")) as StoredFile<Document>;
         if (file.version !== version) throw new Error(`The file does not have version ${version}.`);
+        if (file.checksum !== checksumOf(name, file.document)) throw new Error("The file has a wrong checksum.");
         return { ...file, name };
       }) ?? []);
       for (const { name, number, document } of files.sort((one, other) => one.number - other.number)) {
@@ -46,11 +52,13 @@ export function openHistoryStore(folder: string, log: Pick<Logger, "warn">): His
         attempt(pathOf(name), () => restore(document));
       }
     },
-    save(name, document) {
+    save(name, build) {
       const number = numberByName.get(name) ?? Math.max(0, ...numberByName.values()) + 1;
       numberByName.set(name, number);
       attempt(pathOf(name), () => {
-        writeFileSync(`${pathOf(name)}.new`, JSON.stringify({ version, number, document }), { mode: 0o600 });
+        const document = build();
+        const file: StoredFile<object> = { version, number, checksum: checksumOf(name, document), document };
+        writeFileSync(`${pathOf(name)}.new`, JSON.stringify(file), { mode: 0o600 });
         renameSync(`${pathOf(name)}.new`, pathOf(name));
       });
     },
@@ -59,4 +67,8 @@ export function openHistoryStore(folder: string, log: Pick<Logger, "warn">): His
       attempt(pathOf(name), () => rmSync(pathOf(name), { force: true }));
     },
   };
+}
+
+function checksumOf(name: string, document: unknown): number {
+  return crc32(name + JSON.stringify(document));
 }

@@ -7,6 +7,7 @@ import { randomFaultPlan, type FaultPlan } from "./faults/fault-plan.ts";
 import {
   isWithoutTransactions, keySplitScenario, randomKeySplitPlan, randomKeySplitWorkloads, type KeySplitPlan,
 } from "./key-splits/key-split-options.ts";
+import { compoundOptions, compoundScenario } from "./lasting/compound-options.ts";
 import { lastingOptions, lastingScenario, type LastingPlan } from "./lasting/lasting-options.ts";
 import { overloadOptions, overloadScenario, type PeakPlan } from "./overload/peak-options.ts";
 import { createBankWorkload } from "@azimuth/workloads/bank.ts";
@@ -30,6 +31,7 @@ import { createTransactAppendWorkload } from "@azimuth/workloads/transact-append
 import { createTransfersWorkload } from "@azimuth/workloads/transfers.ts";
 import { createVersionChainWorkload } from "@azimuth/workloads/version-chain.ts";
 import type { ProcessSettings, SimulatedCapacity } from "./world/world-options.ts";
+import type { WorldOptions } from "./world/world.ts";
 import type { Workload } from "@azimuth/workloads/workload.ts";
 
 const workloadMakers: Readonly<Record<string, () => Workload>> = {
@@ -63,6 +65,7 @@ const onlyByName: ReadonlySet<string> = new Set(["dialects", "streams", "recover
 export interface RandomOptions {
   readonly nodesPerZone: number;
   readonly routers: number;
+  readonly placement?: NonNullable<WorldOptions["placement"]>;
   readonly syncMeanMs: number;
   readonly engineMeanMs: number;
   readonly segmentBytes: number;
@@ -88,7 +91,7 @@ export interface RandomOptions {
   readonly splitMeanMs: number;
   /** The zone that stays down after the faults end, if the cluster can spare it; 0 for none. */
   readonly zoneLeftDown: number;
-  /** The fault that never ends, in the scenario `lasting`. */
+  /** The fault that never ends, in the scenarios `lasting` and `compound`. */
   readonly lasting?: LastingPlan;
   /** The peaks of load, in the scenario `overload`. */
   readonly overload?: PeakPlan;
@@ -131,6 +134,8 @@ function generate(random: Random, { scenario, loadMs }: DrawRequest): RandomOpti
   switch (scenario) {
     case lastingScenario:
       return { ...generateAll(random, "calm"), ...lastingOptions(random.split("lasting")) };
+    case compoundScenario:
+      return { ...generateAll(random, "calm"), ...compoundOptions(random.split("compound")) };
     case overloadScenario:
       return { ...generateAll(random, "calm"), ...overloadOptions(random.split("overload")) };
     case keySplitScenario:

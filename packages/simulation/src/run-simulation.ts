@@ -82,8 +82,8 @@ const generousDeadlineMs = 5000;
 const livenessLimitMs = 90_000;
 /** The longest time by which the scenario `key-splits` exceeds `loadMs`. */
 const prolongedMsMax = 20_000;
-/** The time from the start of a lasting fault after which no request may fail. */
-const maskedWithinMs = 3000;
+/** The least time for which the load runs after the last fault of the scenario `compound` must be masked. */
+const maskedLoadMsMin = 3000;
 
 interface Load {
   readonly workload: Workload;
@@ -202,18 +202,21 @@ class Run {
   /** Runs the load and all checks under a fault that never ends. */
   async #executeLasting(plan: LastingPlan, operator: Operator): Promise<void> {
     const world = this.#world;
-    const maskedAt = world.now() + plan.atMs + maskedWithinMs;
+    const faults = [...plan.earlier, plan];
+    const starts = faults.map(({ atMs }) => world.now() + atMs);
+    const loadUntil = Math.max(...starts) + plan.maskedWithinMs + (plan.earlier.length > 0 ? maskedLoadMsMin : 0);
     for (const client of this.#clients) {
       client.onFailedAttempt = (what, sentAt) => {
-        if (sentAt >= maskedAt) this.violated(`during a lasting fault: ${what}`);
+        const metNewFault = starts.some((start) => start <= world.now() && sentAt < start + plan.maskedWithinMs);
+        if (!metNewFault) this.violated(`during a lasting fault: ${what}`);
       };
     }
-    world.time.after(plan.atMs, () => this.#drillFaults.inject(plan.fault));
+    for (const { atMs, fault } of faults) world.time.after(atMs, () => this.#drillFaults.inject(fault));
     const splits = new Splits(world, operator, this.#random.split("splits"), this.#generated.splitMeanMs, () => false);
     splits.start();
     const running = this.#runLoads();
     const { loadMs, stopAtMs = Infinity } = this.#options;
-    await world.advance(Math.max(maskedAt, Math.min(world.now() + Math.min(loadMs, lastingLoadMsMax), stopAtMs)));
+    await world.advance(Math.max(loadUntil, Math.min(world.now() + Math.min(loadMs, lastingLoadMsMax), stopAtMs)));
     splits.stop();
     this.#stopped = true;
     await within(world, livenessLimitMs, running, "clients got no responses during a lasting fault");

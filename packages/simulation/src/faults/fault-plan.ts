@@ -81,6 +81,8 @@ export const scenarios: Readonly<Record<string, readonly FaultKind[]>> = {
   calm: [],
   // One fault of the catalog, which never ends (lasting/lasting-options.ts).
   lasting: [],
+  // The same beside milder and recurring faults (lasting/compound-options.ts).
+  compound: [],
   // No fault, but peaks of load (overload/peak-options.ts).
   overload: [],
   crashes: ["kill-node", "kill-zone", "kill-all", "kill-router", "rolling-restart", "pause"],

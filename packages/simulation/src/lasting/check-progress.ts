@@ -49,8 +49,9 @@ export async function checkProgress({ world, operator, context }: ProgressDeps, 
   void context.clients[0]?.call("DeleteTable", { TableName: table });
   await until("a table was not deleted", stepLimitMs, (map) => idIn(map) === undefined);
 
-  const { nodes } = operator.map();
-  const hasSpareNodes = nodes.length > new Set(nodes.map(({ zone }) => zone)).size;
+  const { nodes, partitions } = operator.map();
+  const replicas = Math.max(...partitions.map(({ voters }) => voters.length));
+  const hasSpareNodes = nodes.length >= replicas + new Set(nodes.map(({ zone }) => zone)).size;
   const lost = isNodeLost(plan) ? nodes.find(({ name }) => name === plan.fault.target) : undefined;
   const leaving = lost ?? nodes.find(({ zone }) => zone !== `az-${plan.zone}`);
   // While a whole zone is lost, the control plane moves no replica of the two that remain.

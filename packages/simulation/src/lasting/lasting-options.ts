@@ -6,10 +6,17 @@ import type { Random } from "@azimuth/foundation/random.ts";
 export const lastingScenario = "lasting";
 export const lastingLoadMsMax = 10_000;
 
-export interface LastingPlan {
+export interface TimedFault {
   readonly fault: FaultSpec;
   /** The fault's start, counted from that of the load. */
   readonly atMs: number;
+}
+
+export interface LastingPlan extends TimedFault {
+  /** The other faults, in the scenario `compound`. */
+  readonly earlier: readonly TimedFault[];
+  /** The time from the start of a fault after which no request may fail. */
+  readonly maskedWithinMs: number;
   /** The number of the zone that contains the fault's target. */
   readonly zone: number;
   readonly scope: "node" | "link" | "zone";
@@ -46,7 +53,7 @@ export function lastingOptions(random: Random) {
   };
 }
 
-function randomPlan(random: Random, nodesPerZone: number): LastingPlan {
+export function randomPlan(random: Random, nodesPerZone: number): LastingPlan {
   const scope = random.pick(["node", "node", "link", "link", "zone"] as const);
   const [zone, otherZone] = random.shuffle([1, 2, 3]) as [number, number, number];
   const nodeIn = (number: number): string => `node-${number + 3 * random.integer(nodesPerZone)}`;
@@ -75,7 +82,7 @@ function randomPlan(random: Random, nodesPerZone: number): LastingPlan {
   const fault = scope === "link"
     ? { ...random.pick(ofNetwork), ...random.pick(links) }
     : { ...random.pick([...ofNetwork, ...ofMachine]), target: scope === "zone" ? `az-${zone}` : nodeIn(zone) };
-  return { fault, atMs: random.between(0, 2000), zone, scope };
+  return { fault, atMs: random.between(0, 2000), zone, scope, earlier: [], maskedWithinMs: 3000 };
 }
 
 /** Returns the zone of a client's router. The clients of a failed zone have moved to the others. */

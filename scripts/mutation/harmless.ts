@@ -466,8 +466,8 @@ export const harmlessMutations: readonly HarmlessMutation[] = [
   },
   {
     file: "packages/cluster/src/delivery/replica-choice.ts",
-    from: "return (isLocal ? 0 : 1) + (this.#isDegraded(node) ? 2 : 0) + (this.isSilent(node) ? 4 : 0);",
-    to: "return (isLocal ? 0 : 1) + (this.#isDegraded(node) ? 2 : 0) + (this.isSilent(node) ? 5 : 0);",
+    from: "(this.isSilent(node) ? silentDistance : 0);",
+    to: "(this.isSilent(node) ? silentDistance + 1 : 0);",
     reason: "An unresponsive node ranks last either way.",
   },
   {

@@ -24,6 +24,8 @@ export interface Ring<Node extends RingNode> {
 
 export interface PlacementOptions<Node extends RingNode> {
   readonly replicas: number;
+  /** If the zones cannot all get as many replicas, those with the lowest load get more. */
+  readonly zoneLoad?: (zone: string) => number;
   /** Marks nodes that already hold more than their share; they are used only if no other will do. */
   readonly isFull?: (node: Node) => boolean;
 }
@@ -75,11 +77,13 @@ export function angleOf(tableId: number, firstToken: string): string {
 export function placeReplicas<Node extends RingNode>(
   ring: Ring<Node>,
   angle: string,
-  { replicas, isFull = () => false }: PlacementOptions<Node>,
+  { replicas, isFull = () => false, zoneLoad = () => 0 }: PlacementOptions<Node>,
 ): readonly Node[] {
   assert(replicas >= 1, "a partition has at least one replica");
   const walk = ring.walk(angle);
-  const candidates = [...walk.filter((node) => !isFull(node)), ...walk];
+  const loadByZone = new Map([...new Set(walk.map(({ zone }) => zone))].map((zone) => [zone, zoneLoad(zone)]));
+  const candidates = [...walk.filter((node) => !isFull(node)), ...walk]
+    .sort((left, right) => loadByZone.get(left.zone)! - loadByZone.get(right.zone)!);
   const wanted = Math.min(replicas, walk.length);
   const chosen: Node[] = [];
   for (let perZone = 1; chosen.length < wanted; perZone++) {

@@ -31,6 +31,8 @@ import { type Group, membersOf } from "./group.ts";
 import { bootstrapTerm, GroupLifecycle } from "./group-lifecycle.ts";
 import { HealthMonitor, type HealthListener } from "./health/health-monitor.ts";
 import { LeaderEviction } from "./health/leader-eviction.ts";
+import { healthRanks, type AnnouncedHealth } from "./health/health-rank.ts";
+import { bestOf, successorsOf } from "./health/successors.ts";
 import { Heartbeats } from "./heartbeats.ts";
 import {
   nodeOfReplica, type CreateGroupOptions, type GroupStatus, type ProposalResult, type ReadResult, type ReplicaEvents,
@@ -100,8 +102,8 @@ export interface NodeReplicationHost extends ReplicationHost {
   stats(): HostStats;
   /** Returns why this node is degraded, if it is. */
   degradation(): Degradation | undefined;
-  /** Returns whether this node is degraded, and its disk is stalled at this moment. */
-  isStalled(): boolean;
+  /** Returns this node's rank, unless it is healthy. */
+  health(): AnnouncedHealth | undefined;
   /** Throws if a group violates an invariant; for simulation, after any step. */
   checkInvariants(): void;
 }
@@ -236,7 +238,7 @@ class Host implements NodeReplicationHost {
 
   transferLeadership(id: number, to: ReplicaId): void {
     const group = this.#open(id);
-    if (group !== undefined && !this.#isOnDegradedNode(to)) this.#requestTransfer(group, to);
+    if (group !== undefined && !this.#hasHealthierSuccessor(group, to)) this.#requestTransfer(group, to);
   }
 
   status(group: number): GroupStatus | undefined {
@@ -364,8 +366,8 @@ class Host implements NodeReplicationHost {
     return this.#context.health?.degradation;
   }
 
-  isStalled(): boolean {
-    return this.degradation() !== undefined && this.#context.health?.syncs.isStalled === true;
+  health(): AnnouncedHealth | undefined {
+    return this.#context.health?.announced;
   }
 
   checkInvariants(): void {
@@ -482,18 +484,15 @@ class Host implements NodeReplicationHost {
   }
 
   #handOver(group: Group): void {
-    const { raft } = group;
-    let best: { readonly replica: ReplicaId; readonly match: number } | undefined;
-    for (const candidate of raft.progress()) {
-      const eligible = candidate.replica !== raft.id && candidate.active
-        && raft.config.voters.includes(candidate.replica) && !this.#isOnDegradedNode(candidate.replica);
-      if (eligible && (best === undefined || candidate.match > best.match)) best = candidate;
-    }
-    if (best !== undefined) this.#requestTransfer(group, best.replica);
+    const [best] = bestOf(successorsOf(group, this.#context.health));
+    if (best !== undefined && best.rank < healthRanks.stalled) this.#requestTransfer(group, best.replica);
   }
 
-  #isOnDegradedNode(replica: ReplicaId): boolean {
-    return this.#context.health?.isPeerDegraded(nodeOfReplica(replica)) === true;
+  /** The control plane chooses a successor from reports, which may be older than what the peers have said here. */
+  #hasHealthierSuccessor(group: Group, to: ReplicaId): boolean {
+    const { health } = this.#context;
+    const rank = health?.rankOfPeer(nodeOfReplica(to)) ?? healthRanks.healthy;
+    return rank === healthRanks.stalled || successorsOf(group, health).some((other) => other.rank < rank);
   }
 
   #requestTransfer(group: Group, to: ReplicaId): void {

@@ -5,6 +5,8 @@ import type { Clock } from "@azimuth/foundation/clock.ts";
 import { HealthMonitor } from "../src/health/health-monitor.ts";
 import { defaultReplicationLimits } from "../src/limits.ts";
 
+const healthy = { suspectsDisk: false, isDegraded: false, rank: 0, isReceiverUnstable: false };
+
 /** Returns a function that runs a node with two fast peers for 400 ticks, and gives the cause of its degradation. */
 function startNode() {
   let now = 0;
@@ -18,7 +20,7 @@ function startNode() {
       monitor.syncs.began();
       now += syncMs;
       monitor.syncs.ended();
-      const sample = { sentAt: now, echo: 0, syncMs: 2, roundTripMs: 1, suspectsDisk: false, isDegraded: false };
+      const sample = { sentAt: now, echo: 0, syncMs: 2, roundTripMs: 1, ...healthy };
       for (const peer of peers) monitor.received(peer, sample);
       monitor.tick(lateMs);
     }
@@ -48,7 +50,7 @@ test("an idle node is not degraded after a stall of all disks, although its peer
   const runUntil = (end: number, peersMs: number): void => {
     while (now < end) {
       now += defaultReplicationLimits.tickMs;
-      const sample = { sentAt: now, echo: 0, syncMs: peersMs, roundTripMs: 1, suspectsDisk: false, isDegraded: false };
+      const sample = { sentAt: now, echo: 0, syncMs: peersMs, roundTripMs: 1, ...healthy };
       for (const peer of peers) monitor.received(peer, sample);
       monitor.tick(0);
     }

@@ -192,7 +192,10 @@ function readHeartbeats(reader: ProtobufReader): WireMessage {
 
 function readHealthSample(reader: ProtobufReader): HealthSample {
   const outer = reader.enter();
-  const sample = { sentAt: 0, echo: 0, syncMs: 0, roundTripMs: 0, suspectsDisk: false, isDegraded: false };
+  const sample = {
+    sentAt: 0, echo: 0, syncMs: 0, roundTripMs: 0, suspectsDisk: false, isDegraded: false, rank: 0,
+    isReceiverUnstable: false,
+  };
   while (reader.next()) {
     switch (reader.field) {
       case 1: sample.sentAt = reader.integer(); break;
@@ -201,6 +204,8 @@ function readHealthSample(reader: ProtobufReader): HealthSample {
       case 4: sample.roundTripMs = reader.integer(); break;
       case 5: sample.suspectsDisk = reader.boolean(); break;
       case 6: sample.isDegraded = reader.boolean(); break;
+      case 7: sample.rank = reader.integer(); break;
+      case 8: sample.isReceiverUnstable = reader.boolean(); break;
       default: reader.skip();
     }
   }

@@ -161,6 +161,8 @@ function writeHealthSample(writer: ProtobufWriter, sample: HealthSample): void {
   writer.integer(4, sample.roundTripMs);
   writer.boolean(5, sample.suspectsDisk);
   writer.boolean(6, sample.isDegraded);
+  writer.integer(7, sample.rank);
+  writer.boolean(8, sample.isReceiverUnstable);
   writer.close(start);
 }
 

@@ -49,6 +49,10 @@ export interface HealthSample {
   /** True if the sender's disk seems slow. An idle receiver then measures its own. */
   readonly suspectsDisk: boolean;
   readonly isDegraded: boolean;
+  /** The sender's rank (replication's health-rank.ts). */
+  readonly rank: number;
+  /** True if the sender has missed the receiver repeatedly. */
+  readonly isReceiverUnstable: boolean;
 }
 
 export interface Heartbeat {

@@ -49,6 +49,7 @@ export const arbitraryMessage: fc.Arbitrary<WireMessage> = fc.oneof(
     beats: fc.array(heartbeat, { maxLength: 2 }),
     health: fc.record({
       sentAt: index, echo: index, syncMs: index, roundTripMs: index, suspectsDisk: fc.boolean(), isDegraded: fc.boolean(),
+      rank: index, isReceiverUnstable: fc.boolean(),
     }),
   }),
   fc.record({

@@ -349,7 +349,7 @@ export class EventLog {
 function toneOf({ kind, cause }: ClusterEvent): LoggedEvent["tone"] {
   if (kind === "catch-up") return "good";
   if (kind === "no-split" || (kind === "link" && cause === "relayed")) return "warn";
-  if (kind === "health") return cause === "recovered" ? "good" : "warn";
+  if (kind === "health") return cause === "recovered" || cause === "stable" ? "good" : "warn";
   return ["unreachable", "timeout", "down", "discarded"].includes(cause) ? "warn" : "plain";
 }
 

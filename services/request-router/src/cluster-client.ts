@@ -10,7 +10,7 @@ import { createNodeNames, nodesKnownTo } from "@azimuth/cluster/map/node-names.t
 import { RelayingTransport } from "@azimuth/cluster/relay/relaying-transport.ts";
 import { createRequester } from "@azimuth/rpc/requests.ts";
 import type { Transport } from "@azimuth/rpc/transport.ts";
-import { DegradedNodes } from "./degraded-nodes.ts";
+import { NodeRanks } from "./node-ranks.ts";
 import { createReachability, type KnownNode, type ReachabilityDeps } from "./reachability.ts";
 import { RouterReadiness } from "./readiness.ts";
 import { createTableCatalog } from "@azimuth/cluster/client/table-catalog.ts";
@@ -38,12 +38,12 @@ export function connectToCluster(deps: ClusterClientDeps, config: ClusterClientC
   const relays = config.maskGrayFailures === false ? undefined
     : new RelayingTransport(deps.transport, { clock, log, nodes: knownNodes });
   const transport = relays ?? deps.transport;
-  const degraded = relays && new DegradedNodes((name) => relays.suspect(name));
+  const ranks = relays && new NodeRanks((name) => relays.suspect(name));
   const reachability = createReachability({
     clock, random: random.split("reachability"), expired,
     requester: createRequester({ transport, clock, random: random.split("requests") }),
     nodes: knownNodes,
-    degraded,
+    ranks,
     pinged: () => readiness.observe(),
   });
   const canServe = (): boolean => follower.map().credentials.length > 0 && reachability.reachesMajority();
@@ -62,7 +62,7 @@ export function connectToCluster(deps: ClusterClientDeps, config: ClusterClientC
   const catalog = createTableCatalog({ clock, follower, controlClient, refreshMap, tableWaitMs });
   const dispatcher = createDispatcher({
     clock, random: random.split("dispatch"), requester, follower, zone: config.zone, isSilent, outOfReach, refreshMap,
-    electionTimeoutMs: config.electionTimeoutMs, isDegraded: (name) => degraded?.isAvoided(name) === true,
+    electionTimeoutMs: config.electionTimeoutMs, rankOf: (name) => ranks?.rankOf(name),
   });
   const services: readonly Lifecycle[] = [
     { stop: () => requester.close() },

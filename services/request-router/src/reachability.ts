@@ -4,12 +4,13 @@
 // A node is "silent" from when its connection breaks, or a request times out with no other response from it, until it
 // responds again. Silent nodes are tried last but not excluded, so if all are silent, all are tried. The router is
 // healthy while it reaches nodes in a majority of zones, because no leader can exist without them.
+import { rankOf, type AnnouncedHealth } from "@azimuth/replication/health/health-rank.ts";
 import { takeExpiredBody, type ExpiredReport } from "@azimuth/cluster/expired-counts.ts";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import { decodeBody } from "@azimuth/rpc/body-codec.ts";
 import type { Requester } from "@azimuth/rpc/requests.ts";
-import type { DegradedNodes } from "./degraded-nodes.ts";
+import type { NodeRanks } from "./node-ranks.ts";
 
 export interface KnownNode {
   readonly name: string;
@@ -40,7 +41,7 @@ export interface ReachabilityDeps {
   /** Is called after each round of pings has been sent. */
   pinged?(): void;
   /** Receives the result of each ping, unless gray failures are not masked. */
-  readonly degraded?: DegradedNodes | undefined;
+  readonly ranks?: NodeRanks | undefined;
 }
 
 const pingPeriodMs = 500;
@@ -71,11 +72,11 @@ export function createReachability(deps: ReachabilityDeps): Reachability {
   const ping = (name: string): void => {
     const sentAt = clock.now();
     observed.request(name, { ...pingRequest, requestToken: empty, body: takeExpiredBody }, pingTimeoutMs, (result) => {
-      if (result.kind === "timeout") deps.degraded?.timedOut(name);
+      if (result.kind === "timeout") deps.ranks?.timedOut(name);
       if (result.kind !== "response" || result.status !== "ok" || result.body.length === 0) return;
-      const { expired = [], isDegraded = false } = decodeBody<ExpiredReport & { isDegraded?: boolean }>(result.body);
+      const { expired = [], ...health } = decodeBody<ExpiredReport & AnnouncedHealth>(result.body);
       for (const [table, items] of expired) deps.expired?.(table, items);
-      deps.degraded?.responded(name, { isDegraded, roundTripMs: clock.now() - sentAt });
+      deps.ranks?.responded(name, { rank: rankOf(health), roundTripMs: clock.now() - sentAt });
     });
   };
 
@@ -83,7 +84,7 @@ export function createReachability(deps: ReachabilityDeps): Reachability {
     const names = new Set<string>();
     for (const { name } of deps.nodes()) names.add(name);
     for (const name of contacts.keys()) if (!names.has(name)) contacts.delete(name);
-    deps.degraded?.retain(names);
+    deps.ranks?.retain(names);
     for (const name of names) ping(name);
     timer = clock.after(pingPeriodMs * (0.8 + 0.4 * random.next()), round);
     deps.pinged?.();

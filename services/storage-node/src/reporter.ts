@@ -2,6 +2,7 @@
 // when one is created or destroyed. The autoadmin, which plans placement and splits, knows the nodes only by these
 // reports, so they also list the partitions that have grown too large, with the point at which to split them. All nodes
 // of the control plane get the reports, so that its next leader has them too.
+import { healthRanks } from "@azimuth/replication/health/health-rank.ts";
 import { toHex } from "@azimuth/foundation/bytes.ts";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
@@ -32,6 +33,7 @@ export interface ReporterDeps {
   /** Called with each report for every partition that cannot split. A follower can be hot from its own reads. */
   readonly cannotSplit?: ((partition: number, blocker: SplitBlocker) => void) | undefined;
   identity(): Identity;
+  lacksSpace?(): boolean;
   /** Returns undefined while the replicas are being opened. */
   replicas(): Replicas | undefined;
   /** Advances index backfills, streams, archiving and restores. Called before each report. */
@@ -67,7 +69,7 @@ export function createReporter(deps: ReporterDeps): Reporter {
     deps.followTables();
     // A node that can store nothing is as good as down. Its silence keeps the control plane from waiting for it, and
     // eventually has its replicas replaced.
-    if (host.isStalled()) return;
+    if (host.health()?.rank === healthRanks.stalled) return;
     const damaged = new Set(host.stats().closed.map(({ group }) => group));
     const groups = host.groups().flatMap((group): GroupReport[] => {
       const status = host.status(group);
@@ -84,7 +86,8 @@ export function createReporter(deps: ReporterDeps): Reporter {
       return [groupReportOf(status, damaged.has(group), partition?.statistics, more, partition?.metered)];
     });
     const { number: node, incarnation } = deps.identity();
-    const health = host.degradation() && { isDegraded: true };
+    // A node without disk space still serves reads, but is the last choice for a new replica.
+    const health = deps.lacksSpace?.() === true ? { ...host.health(), rank: healthRanks.verySlow } : host.health();
     const wallTime = clock.wallNow();
     deps.send(deltaEncoder.thin({ node, incarnation, session, sequence: ++sequence, wallTime, groups, ...health }));
   };

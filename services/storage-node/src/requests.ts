@@ -1,6 +1,7 @@
 // Handles the requests to a storage node: writes and reads of its partitions, control commands, subscriptions to the
 // cluster map (watches), and requests for its identity or state. There is one function per method. Statuses other than
 // "ok" tell the sender how to correct its map or its choice of node.
+import type { AnnouncedHealth } from "@azimuth/replication/health/health-rank.ts";
 import { toHex } from "@azimuth/foundation/bytes.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
@@ -52,8 +53,8 @@ export interface RequestHandlerDeps {
   isIndexLate(): boolean;
   /** Returns whether a scrub has found that a partition's replicas differ, but not which of them is damaged. */
   isDisputed?(group: number): boolean;
-  /** Returns whether this node is much slower than its peers. */
-  isDegraded?(): boolean;
+  /** Returns this node's rank, unless it is healthy. */
+  health?(): AnnouncedHealth | undefined;
   /** Is called for every request, because scrubs treat idle partitions differently. */
   noteUse?(group: number): void;
   readonly past: Pick<PastStates, "keep">;
@@ -118,7 +119,7 @@ function answer(deps: RequestHandlerDeps, from: string, request: RequestMessage,
       if (isPing && deps.isRelayed?.(from) !== true) deps.probes.notePing(from);
       if (isPing) deps.versions?.notePing(from, request.body[1] ?? 0);
       const counts = isPing ? deps.expired?.take() : undefined;
-      const health = isPing && deps.isDegraded?.() === true ? { isDegraded: true } : undefined;
+      const health = isPing ? deps.health?.() : undefined;
       // The list of founders grows with the cluster, and only a new node needs it.
       const identity = isPing ? { ...deps.identify(), foundedWith: {} } : deps.identify();
       return reply("ok", encodeBody({ ...identity, ...counts, ...health } as unknown as Plain));
@@ -230,7 +231,7 @@ function watch(deps: RequestHandlerDeps, from: string, request: RequestMessage, 
   const control = deps.controlPlane();
   // A replica without a leader may have been removed long ago, so its map may be stale. So may a degraded node's.
   const { since } = watchRequestIn(request);
-  if (control === undefined || !control.isInTouch() || deps.isDegraded?.() === true) {
+  if (control === undefined || !control.isInTouch() || deps.health?.()?.isDegraded === true) {
     const map = deps.map();
     if (map.revision <= since) return reply("unavailable");
     probe("a node without the control plane gave its copy of the map");

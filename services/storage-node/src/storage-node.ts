@@ -298,7 +298,7 @@ class NodeProcess implements StorageNode {
       past: this.#past,
       isIndexLate: () => (deps.faults?.of("index-lag").length ?? 0) > 0,
       isDisputed: (group) => this.#opened?.scrubber.isDisputed(group) === true,
-      isDegraded: () => this.#opened?.host.degradation() !== undefined,
+      health: () => this.#opened?.host.health(),
       noteUse: (group) => this.#opened?.scrubber.noteUse(group),
       log,
       tracer: deps.tracer,
@@ -367,6 +367,7 @@ class NodeProcess implements StorageNode {
       hasEvents: journal !== undefined,
       cannotSplit: journal && createBlockerEvents(journal, clock, (group) => tableOfGroup(this.#follower, group)),
       identity: () => this.#identity,
+      lacksSpace: () => (this.#opened?.diskGuard?.status()?.room ?? "enough") !== "enough",
       replicas: () => this.#opened?.replicas,
       followTables: () => this.#opened?.housekeeping.followTables(),
       sendReadRate: (node, rate) => this.#sendToNode(node, notice(readRateTopic, rate)),
@@ -403,6 +404,10 @@ class NodeProcess implements StorageNode {
       suspectLink: (node) => {
         const peer = this.#names.nameOf(node);
         if (peer !== undefined) relays.suspect(peer);
+      },
+      changedStability: (isUnstable) => {
+        this.#deps.journal?.record({ kind: "health", node: name, cause: isUnstable ? "unstable" : "stable" });
+        this.#opened?.reporter.soon();
       },
       changed: (degradation) => {
         this.#deps.journal?.record({ kind: "health", node: name, ...degradation ?? { cause: "recovered" } });

@@ -100,7 +100,8 @@ export interface NodeReport {
   /** All replicas on the node; or, with `since`, only those that differ from the report with that sequence number. */
   readonly groups: readonly GroupReport[];
   readonly since?: number;
-  /** True if the node is much slower than its peers, so that it should lead nothing. */
+  /** The node's health (replication's health-rank.ts); both are absent for a healthy node. */
+  readonly rank?: number;
   readonly isDegraded?: boolean;
 }
 

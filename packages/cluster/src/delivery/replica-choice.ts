@@ -1,4 +1,5 @@
 // Chooses the node for an attempt of a command (dispatch.ts), from the known leaders and the health of the nodes.
+import { healthiest, healthRanks, quorumRank } from "@azimuth/replication/health/health-rank.ts";
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import type { PartitionRecord } from "../map/cluster-map.ts";
 import type { MapFollower } from "../map/map-follower.ts";
@@ -11,8 +12,8 @@ export interface ReplicaChoiceDeps {
   readonly zone: string;
   /** Returns whether a node was unreachable just now, in which case others are tried first. */
   isSilent?(name: string): boolean;
-  /** Returns whether a node is degraded, in which case it is tried after the healthy ones. */
-  isDegraded?(name: string): boolean;
+  /** Returns a node's rank, if it is known. Healthier nodes are tried first. */
+  rankOf?(name: string): number | undefined;
 }
 
 /** How far a command's search for the leader has come. */
@@ -23,6 +24,7 @@ export interface LeaderSearch {
   readonly isBatch: boolean;
 }
 
+const silentDistance = 2 * (healthRanks.stalled + 1);
 const newSearch: LeaderSearch = { turn: 0, wasRedirected: false, isBatch: false };
 
 export class ReplicaChoice {
@@ -34,20 +36,20 @@ export class ReplicaChoice {
   }
 
   /**
-   * Returns the node to try as the leader. One attempt at a degraded node can use up the deadline. While the healthy
-   * replicas are a majority, one of them knows any leader, so a degraded node is tried only if a response names it.
+   * Returns the node to try as the leader. One attempt at a degraded node can use up the deadline. One replica of
+   * the healthiest quorum knows any leader, so a worse node is tried only if a response names it.
    */
   leader(partition: PartitionRecord, { turn, wasRedirected, isBatch } = newSearch): number {
     const known = this.leaderByPartition.get(partition.partition);
     const isReachable = known !== undefined && !this.isSilent(known);
-    if (isReachable && (wasRedirected || !this.#isDegraded(known))) return known;
+    if (isReachable && (wasRedirected || this.#rankOf(known) <= healthRanks.unstable)) return known;
     const nodes = partition.voters.map(nodeOfReplica);
     const reachable = nodes.filter((node) => !this.isSilent(node));
-    const healthy = reachable.filter((node) => !this.#isDegraded(node));
-    const hasHealthyMajority = healthy.length * 2 > nodes.length;
-    if (isReachable && !hasHealthyMajority) return known;
-    const likely = turn === 0 || hasHealthyMajority ? healthy : reachable;
-    const pool = [likely, reachable].find(({ length }) => length > 0) ?? nodes;
+    const rankMax = quorumRank(reachable.map((node) => this.#rankOf(node)), nodes.length);
+    if (isReachable && this.#rankOf(known) <= rankMax) return known;
+    const likely = reachable.filter((node) => this.#rankOf(node) <= rankMax);
+    const preferred = turn === 0 ? healthiest(likely, (node) => this.#rankOf(node)) : likely;
+    const pool = preferred.length > 0 ? preferred : nodes;
     // Commands for partitions without a known leader start at different nodes, so that they do not all go to one.
     const first = isBatch ? 0 : partition.partition;
     return pool[(turn + first) % pool.length] as number;
@@ -69,11 +71,11 @@ export class ReplicaChoice {
   #distance(node: number): number {
     const { follower, zone } = this.#deps;
     const isLocal = follower.node(node)?.zone === zone;
-    return (isLocal ? 0 : 1) + (this.#isDegraded(node) ? 2 : 0) + (this.isSilent(node) ? 4 : 0);
+    return (isLocal ? 0 : 1) + 2 * this.#rankOf(node) + (this.isSilent(node) ? silentDistance : 0);
   }
 
-  #isDegraded(node: number): boolean {
+  #rankOf(node: number): number {
     const name = this.#deps.follower.node(node)?.name;
-    return name !== undefined && this.#deps.isDegraded?.(name) === true;
+    return (name === undefined ? undefined : this.#deps.rankOf?.(name)) ?? healthRanks.healthy;
   }
 }

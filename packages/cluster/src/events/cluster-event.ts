@@ -23,7 +23,7 @@ export type EventFacts =
   | (OfPartition & Move)
   | { readonly kind: "node"; readonly cause: NodeChange; readonly node: string; readonly zone: string }
   | (Degradation & { readonly kind: "health"; readonly node: string })
-  | { readonly kind: "health"; readonly cause: "recovered"; readonly node: string }
+  | { readonly kind: "health"; readonly cause: "recovered" | "unstable" | "stable"; readonly node: string }
   | ({ readonly kind: "link"; readonly node: string; readonly peer: string }
     & ({ readonly cause: "relayed"; readonly via: string } | { readonly cause: "direct" }))
   | { readonly kind: "table"; readonly cause: "created" | "deleted"; readonly table: string }

@@ -31,8 +31,7 @@ function sentenceOf(facts: EventFacts): string {
     case "node":
       return nodeText(facts);
     case "health":
-      return facts.cause === "recovered" ? `${facts.node} is no longer degraded, and may lead partitions again`
-        : `${facts.node} is degraded and gives up its leaderships because ${degradationReason(facts)}`;
+      return healthText(facts);
     case "link":
       return facts.cause === "direct" ? `${facts.node} no longer uses a relay to reach ${facts.peer}`
         : `${facts.node} reaches ${facts.peer} through ${facts.via} because their link is broken or slow`;
@@ -87,6 +86,19 @@ export function splitReason(split: SplitCause): string {
       return "an operator requested it";
     case "unknown":
       return "a node of an older version requested it";
+  }
+}
+
+function healthText(facts: Facts<"health">): string {
+  switch (facts.cause) {
+    case "recovered":
+      return `${facts.node} is no longer degraded, and may lead partitions again`;
+    case "unstable":
+      return `${facts.node} was absent repeatedly, so leaderships and reads go to other nodes first`;
+    case "stable":
+      return `${facts.node} has stayed present, and is no longer avoided for its absences`;
+    default:
+      return `${facts.node} is degraded and gives up its leaderships because ${degradationReason(facts)}`;
   }
 }
 

@@ -1,5 +1,6 @@
 // The input of leader planning (plan-leaders.ts, colocate-leaders.ts): which node leads which partitions, which of
 // those leaderships can be transferred now, and to which replicas.
+import { healthiest } from "@azimuth/replication/health/health-rank.ts";
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import type { PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
 import type { GroupReport } from "@azimuth/cluster/control/node-report.ts";
@@ -39,21 +40,15 @@ export function isAtRest(view: ClusterView, { record, leader }: Led): boolean {
   return isPastCooldown && record.replacing === undefined && !leader.joint;
 }
 
-/** Returns the voters on live, healthy nodes that could take over immediately. */
+/** Returns the healthiest voters that could take over immediately. Only a draining node hands over to a worse one. */
 export function transferCandidates(view: ClusterView, { leader }: Led): readonly number[] {
-  return leader.progress
+  const rankOf = (replica: number): number => view.rankOf(nodeOfReplica(replica));
+  const ready = leader.progress
     .filter(({ replica, match, active }) => active && leader.voters.includes(replica)
       && view.isLive(nodeOfReplica(replica)) && match + view.options.caughtUpLagMax >= leader.lastIndex)
-    .map(({ replica }) => replica)
-    .filter((replica) => !isDegraded(view, nodeOfReplica(replica)));
-}
-
-/**
- * Returns whether a node has found itself much slower than its peers. It then hands over its leaderships itself. A node
- * whose disk has stalled does not say so: it stops reporting, although it still responds to its leaders.
- */
-export function isDegraded(view: ClusterView, node: number): boolean {
-  return view.isSilent(node) || view.observations.reports.get(node)?.report.isDegraded === true;
+    .map(({ replica }) => replica);
+  const rankMax = isOnDrainingNode(view, leader) ? Infinity : rankOf(leader.replica);
+  return healthiest(ready, rankOf).filter((replica) => rankOf(replica) <= rankMax);
 }
 
 export function transfer({ record, leader }: Led, to: number): Action {

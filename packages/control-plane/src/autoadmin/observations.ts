@@ -6,6 +6,7 @@
 // Reports may be stale, so a decision made from them is checked again before it takes effect: against the replicated
 // state (decide/membership.ts), and by the partition's leader against the group's own membership
 // (packages/cluster/src/control/instructions.ts).
+import { healthRanks, rankOf } from "@azimuth/replication/health/health-rank.ts";
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import { controlGroup, type NodeRecord, type PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
 import { partitionCeiling } from "@azimuth/capacity/partition-meter.ts";
@@ -105,6 +106,8 @@ export interface ClusterView {
   isSilent(node: number): boolean;
   /** Whether a node is retired or has been silent for too long, so that its replicas count as lost. */
   isDead(node: number): boolean;
+  /** Returns a node's health. One whose disk has stalled stops reporting, although it still responds to leaders. */
+  rankOf(node: number): number;
   group(id: number): GroupView;
 }
 
@@ -115,6 +118,7 @@ export function viewCluster(
 ): ClusterView {
   const silence = (node: number): number =>
     now - (observations.reports.get(node)?.receivedAt ?? observations.leadingSince);
+  const isSilent = (node: number): boolean => silence(node) >= options.nodeLiveWithinMs;
   const isReporting = (node: number): boolean =>
     observations.reports.has(node) && silence(node) < options.nodeLiveWithinMs;
   const liveNodes = [...state.nodes.values()].filter(
@@ -125,13 +129,14 @@ export function viewCluster(
     state, options, now, observations, liveNodes,
     time: observedTime(state, observations, options, { now, wallNow }),
     isLive: (node) => live.has(node),
-    isSilent: (node) => silence(node) >= options.nodeLiveWithinMs,
+    isSilent,
     isDead(node) {
       const record = state.nodes.get(node);
       // A node that founded the control plane has replicas before it has registered.
       if (record === undefined) return silence(node) >= options.nodeDeadAfterMs;
       return record.retired === true || silence(node) >= options.nodeDeadAfterMs;
     },
+    rankOf: (node) => (isSilent(node) ? healthRanks.stalled : rankOf(observations.reports.get(node)?.report)),
     group: (id) => groups.get(id) ?? unseen,
   };
 }

@@ -3,6 +3,7 @@
 // empty), one replica at a time moves over. The consistent-hashing ring says which (packages/placement, rebalance.ts).
 import { nextMove } from "@azimuth/placement/rebalance.ts";
 import { angleOf, type Ring } from "@azimuth/placement/ring.ts";
+import { healthRanks } from "@azimuth/replication/health/health-rank.ts";
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import type { NodeRecord, PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
 import type { ClusterView } from "./observations.ts";
@@ -15,9 +16,10 @@ export function planRebalance(view: ClusterView, ring: Ring<NodeRecord>): readon
   if (replicaImbalanceMin === 0 || awaitsNode(view)) return [];
   const counts = replicaCounts(view.state);
   const load = (node: NodeRecord): number => counts.get(node.number) ?? 0;
-  for (const zone of new Set(view.liveNodes.map((node) => node.zone))) {
+  const healthy = view.liveNodes.filter(({ number }) => view.rankOf(number) === healthRanks.healthy);
+  for (const zone of new Set(healthy.map((node) => node.zone))) {
     const move = nextMove({
-      nodes: view.liveNodes.filter((node) => node.zone === zone), imbalanceMin: replicaImbalanceMin, load,
+      nodes: healthy.filter((node) => node.zone === zone), imbalanceMin: replicaImbalanceMin, load,
       movable: (from, to) => movablePartitions(view, from, to),
       walk: ({ tableId, firstToken }) => ring.walk(angleOf(tableId, firstToken)),
     });

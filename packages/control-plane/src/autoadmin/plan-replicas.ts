@@ -15,6 +15,7 @@
 import { buggify } from "@azimuth/foundation/buggify.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
 import { createRing, type Ring } from "@azimuth/placement/ring.ts";
+import { healthiest } from "@azimuth/replication/health/health-rank.ts";
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import { sameMembers } from "@azimuth/raft/membership/configuration.ts";
 import type { ConfigChangeStep } from "@azimuth/raft/types.ts";
@@ -24,7 +25,6 @@ import type { GroupReport } from "@azimuth/cluster/control/node-report.ts";
 import { isBroken, type ClusterView } from "./observations.ts";
 import { command, type Action } from "./action.ts";
 import { replacementCandidates } from "../decide/placer.ts";
-import { isDegraded } from "./leaderships.ts";
 import { planRebalance } from "./plan-rebalance.ts";
 import type { MoveCause } from "@azimuth/cluster/events/cluster-event.ts";
 
@@ -71,11 +71,11 @@ function planRepair(
   const { partition, configEpoch } = record;
   const start = (remove: number, node: number, why: MoveCause): Action =>
     command({ operation: "StartReplacement", partition, configEpoch, remove, node, why });
-  const { replicas } = view.options;
+  const { options: { replicas }, rankOf } = view;
   const lost = record.voters.find((voter) => view.isDead(nodeOfReplica(voter)));
   const broken = record.voters.find((voter) => isBroken(view, record, voter));
   const missing = record.voters.length < replicas
-    ? replacementCandidates(view.state, ring, record, { remove: 0, replicas })[0]
+    ? replacementCandidates(view.state, ring, record, { remove: 0, replicas, rankOf })[0]
     : undefined;
   // Missing replicas come before draining: the node that could add one must not be used to replace another.
   const drained = missing !== undefined
@@ -84,7 +84,7 @@ function planRepair(
   const remove = lost ?? broken ?? drained;
   if (remove !== undefined) {
     const why = remove === lost ? "node-lost" : remove === broken ? "damaged" : "drain";
-    const target = replacementCandidates(view.state, ring, record, { remove, replicas })[0];
+    const target = replacementCandidates(view.state, ring, record, { remove, replicas, rankOf })[0];
     if (target !== undefined) return start(remove, target.number, why);
     // No other node can take it: remove the replica first, so that its own node can get a new one.
     if (remove === broken && record.voters.length > 1 && leader.replica !== remove) return start(remove, 0, why);
@@ -106,7 +106,8 @@ function planSpread(
   if (most < 2 || view.liveNodes.every(({ zone }) => countIn(zone) > most - 2)) return undefined;
   const remove = record.voters.findLast((voter) => countIn(zoneOf(voter)) === most);
   if (remove === undefined) return undefined;
-  const target = replacementCandidates(view.state, ring, record, { remove, replicas: view.options.replicas })
+  const { options: { replicas }, rankOf } = view;
+  const target = replacementCandidates(view.state, ring, record, { remove, replicas, rankOf })
     .find((node) => countIn(node.zone) <= most - 2);
   return target === undefined ? undefined : start(remove, target.number, "zones");
 }
@@ -159,11 +160,12 @@ function hasCaughtUp(view: ClusterView, leader: GroupReport, add: number): boole
   return isInitialised && progress.match + view.options.caughtUpLagMax >= leader.lastIndex;
 }
 
-/** Transfers leadership away from a replica that is to be removed, to the healthy voter with the longest log. */
+/** Transfers leadership away from a replica that is to be removed, to the healthiest voter with the longest log. */
 function moveLeadership(view: ClusterView, record: PartitionRecord, leader: GroupReport): Action | undefined {
   const transferCandidates = leader.progress.filter((other) => other.active && leader.voters.includes(other.replica))
-    .filter((other) => !isDegraded(view, nodeOfReplica(other.replica)));
-  const successor = transferCandidates.toSorted((left, right) => right.match - left.match)[0];
+    .filter((other) => !view.isSilent(nodeOfReplica(other.replica)));
+  const successor = healthiest(transferCandidates, (other) => view.rankOf(nodeOfReplica(other.replica)))
+    .toSorted((left, right) => right.match - left.match)[0];
   if (successor === undefined) return undefined;
   const instruction = { kind: "transfer-leader" as const, group: record.partition, to: successor.replica };
   return { kind: "instruct", node: nodeOfReplica(leader.replica), instruction };

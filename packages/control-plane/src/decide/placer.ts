@@ -34,15 +34,19 @@ export function createPlacer(state: ControlState, { replicas, ring: shape, ignor
   const load = (node: NodeRecord): number => loadByNode.get(node.number) ?? 0;
   const isFull = (node: NodeRecord): boolean => {
     if (ignoresLoad === true) return false;
-    // If not every zone gets a replica, the zones must be balanced too.
-    const peers = nodesByZone.size > replicas ? nodes : nodesByZone.get(node.zone) as NodeRecord[];
+    const peers = nodesByZone.get(node.zone) as NodeRecord[];
     const total = peers.reduce((sum, other) => sum + load(other), 0);
     return load(node) >= Math.ceil((total + 1) / peers.length);
+  };
+  const zoneLoad = (zone: string): number => {
+    if (ignoresLoad === true || replicas % nodesByZone.size === 0) return 0;
+    const inZone = nodesByZone.get(zone) as NodeRecord[];
+    return inZone.reduce((sum, node) => sum + load(node), 0) / inZone.length;
   };
   return {
     nodeCount: up.length,
     place(tableId, firstToken) {
-      const placed = placeReplicas(ring, angleOf(tableId, firstToken), { replicas, isFull });
+      const placed = placeReplicas(ring, angleOf(tableId, firstToken), { replicas, isFull, zoneLoad });
       for (const node of placed) loadByNode.set(node.number, load(node) + 1);
       return placed;
     },
@@ -61,16 +65,23 @@ export function replicaCounts(state: ControlState): Map<number, number> {
   return counts;
 }
 
+interface Replacement {
+  readonly remove: number;
+  readonly replicas: number;
+  /** Returns a node's health, where lower is better. */
+  readonly rankOf?: (node: number) => number;
+}
+
 /**
  * Returns the nodes that may take a new replica of `partition` in place of `remove` (0: in place of none), best first:
- * the zone of the one removed, then ring order. A zone that a remaining replica uses is ruled out, unless the cluster
- * has fewer zones than replicas; the zones with the fewest replicas then come first.
+ * by health, then the zone of the one removed, then ring order. A zone that a remaining replica uses is ruled out,
+ * unless the cluster has fewer zones than replicas; the zones with the fewest replicas then come first.
  */
 export function replacementCandidates(
   state: ControlState,
   ring: Ring<NodeRecord>,
   partition: PartitionRecord,
-  { remove, replicas }: { readonly remove: number; readonly replicas: number },
+  { remove, replicas, rankOf = () => 0 }: Replacement,
 ): readonly NodeRecord[] {
   const members = [...partition.voters, ...partition.learners];
   const usedNodes = new Set(members.map(nodeOfReplica));
@@ -81,10 +92,8 @@ export function replacementCandidates(
   const homeZone = remove === 0 ? undefined : zoneOf(remove);
   const candidates = ring.walk(angleOf(partition.tableId, partition.firstToken)).filter(
     (node) => !usedNodes.has(node.number) && (zonesAreScarce || !usedZones.includes(node.zone)));
-  const rank = (node: NodeRecord): number => {
-    const inZone = usedZones.filter((zone) => zone === node.zone).length;
-    if (inZone > 0) return 1 + inZone;
-    return homeZone === undefined || node.zone === homeZone ? 0 : 1;
-  };
-  return candidates.toSorted((left, right) => rank(left) - rank(right));
+  const inZone = (node: NodeRecord): number => usedZones.filter((zone) => zone === node.zone).length;
+  const isAway = (node: NodeRecord): number => Number(inZone(node) === 0 && node.zone !== homeZone);
+  return candidates.toSorted((left, right) =>
+    inZone(left) - inZone(right) || rankOf(left.number) - rankOf(right.number) || isAway(left) - isAway(right));
 }

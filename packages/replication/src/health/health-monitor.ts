@@ -1,6 +1,6 @@
-// Decides whether this node is degraded: whether its disk or its network is much slower than those of most of its
-// peers, the nodes with which it shares a group. The measurements travel on the heartbeats that nodes exchange anyway,
-// so a healthy cluster sends no additional message.
+// Decides this node's rank (health-rank.ts). A node is degraded if its disk or its network is much slower than those of
+// most of its peers, the nodes with which it shares a group. The measurements travel on the heartbeats that nodes
+// exchange anyway, so a healthy cluster sends no additional message.
 //
 // The rules that prevent overreaction (docs/internals/gray-failures.md):
 // - Delays are compared with the peers', never with a limit alone, and a strict majority of the peers must be faster.
@@ -13,6 +13,8 @@ import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { HealthSample } from "@azimuth/rpc/messages.ts";
 import type { Degradation } from "../host-api.ts";
 import { electionTimeoutMsOf, type ReplicationLimits } from "../limits.ts";
+import { healthRanks, rankOf, type AnnouncedHealth } from "./health-rank.ts";
+import { PeerAbsences } from "./peer-absences.ts";
 import { lowerMedian, RecentDelays, windowPeriods } from "./recent-delays.ts";
 import { SyncMeter } from "./sync-meter.ts";
 
@@ -21,6 +23,8 @@ export interface HealthListener {
   isInZone(node: number): boolean;
   /** Called when this node becomes degraded, has another cause, or recovers. */
   changed(degradation: Degradation | undefined): void;
+  /** Called when most peers begin or cease to find this node repeatedly absent. */
+  changedStability?(isUnstable: boolean): void;
   /** Called when a peer has sent nothing for an election timeout, or the link to it alone is very slow. */
   suspectLink(node: number): void;
 }
@@ -51,6 +55,7 @@ const periodMsMin = 500;
 /** A delay is much longer than another if it exceeds this multiple of it by this margin. */
 const slowFactor = 3;
 const marginMs = 20;
+const verySlowMsMin = 150;
 /** The turns of the event loop that a sync or a round trip may wait for. */
 const turnsPerDelay = 4;
 /** The periods after which a silent peer's sample is ignored. */
@@ -69,6 +74,10 @@ export class HealthMonitor {
   readonly #periodTicks: number;
   readonly #peerByNode = new Map<number, Peer>();
   readonly #eventLoop = new RecentDelays();
+  readonly #absences = new PeerAbsences();
+  #isUnstable = false;
+  /** The delay that was evidence of a degradation in the latest period, or 0. */
+  #evidenceMs = 0;
   #ticks = 0;
   #recentRoundTripMs = 0;
   /** Whether this node's disk seems slow, and whether a peer says so of its own. Idle disks are then measured too. */
@@ -81,6 +90,19 @@ export class HealthMonitor {
     this.#deps = deps;
     this.syncs = new SyncMeter(deps.clock);
     this.#periodTicks = Math.ceil(Math.max(periodMsMin, electionTimeoutMsOf(deps.limits)) / deps.limits.tickMs);
+  }
+
+  get rank(): number {
+    if (this.degradation === undefined) return this.#isUnstable ? healthRanks.unstable : healthRanks.healthy;
+    if (this.syncs.isStalled) return healthRanks.stalled;
+    if (this.#evidenceMs === 0) return healthRanks.unstable;
+    return this.#evidenceMs < verySlowMsMin ? healthRanks.slow : healthRanks.verySlow;
+  }
+
+  /** What routers and the control plane are told; undefined for a healthy node. */
+  get announced(): AnnouncedHealth | undefined {
+    const { rank } = this;
+    return rank === healthRanks.healthy ? undefined : { rank, isDegraded: this.degradation !== undefined };
   }
 
   /** Returns the sample to send to a peer now. */
@@ -96,6 +118,8 @@ export class HealthMonitor {
       roundTripMs: Math.ceil(this.#recentRoundTripMs),
       suspectsDisk: this.#suspectsDisk,
       isDegraded: this.degradation !== undefined,
+      rank: this.rank,
+      isReceiverUnstable: this.#absences.isUnstable(node),
     };
   }
 
@@ -111,10 +135,25 @@ export class HealthMonitor {
     peer.isEchoed = false;
     if (sample.echo > 0) peer.roundTrips.note(now - sample.echo);
     if (sample.suspectsDisk) this.#peerSuspectsDisk = true;
+    this.#absences.heard(node);
+    // A node that has just returned must know this before it is given any leadership.
+    if (sample.isReceiverUnstable && !this.#isUnstable) this.#judgeStability();
   }
 
-  isPeerDegraded(node: number): boolean {
-    return this.#peerByNode.get(node)?.sample.isDegraded === true;
+  rankOfPeer(node: number): number {
+    return rankOf(this.#peerByNode.get(node)?.sample);
+  }
+
+  /** It takes a majority, because a peer that was itself cut off has missed all others. */
+  #judgeStability(): void {
+    const peers = [...this.#deps.peers()];
+    const votes = peers.filter((node) => this.#peerByNode.get(node)?.sample.isReceiverUnstable === true).length;
+    // Silent peers do not end the state, because this node may be the absent one again.
+    const denials = peers.filter((node) => this.#peerByNode.get(node)?.sample.isReceiverUnstable === false).length;
+    const isUnstable = this.#isUnstable ? peers.length > 0 && 2 * denials < peers.length : 2 * votes > peers.length;
+    if (isUnstable === this.#isUnstable) return;
+    this.#isUnstable = isUnstable;
+    this.#deps.listener.changedStability?.(isUnstable);
   }
 
   /** Advances by one tick of the host, whose timer fired `lateMs` late. */
@@ -132,18 +171,20 @@ export class HealthMonitor {
     this.syncs.endPeriod();
     const { samples, links } = this.#endPeriodOfPeers();
     this.#recentRoundTripMs = lowerMedian(links.map(({ recentMs }) => recentMs));
-    const healthy = samples.filter(({ isDegraded }) => !isDegraded);
+    this.#absences.endPeriod(this.#deps.peers());
+    if (this.#isUnstable) this.#judgeStability();
     const peerCount = this.#deps.peers().size;
-    const rank = this.degradation === undefined ? "lastingMs" : "repeatedMs";
-    const own = { syncMs: this.syncs.delays[rank], roundTripMs: lowerMedian(links.map((link) => link[rank])) };
+    const measure = this.degradation === undefined ? "lastingMs" : "repeatedMs";
+    const own = { syncMs: this.syncs.delays[measure], roundTripMs: lowerMedian(links.map((link) => link[measure])) };
     // A silent peer counts against a degradation, but not in favour of a recovery.
-    const evidence = this.#findEvidence(own, healthy, this.degradation === undefined ? peerCount : samples.length);
+    const evidence = this.#findEvidence(own, samples, this.degradation === undefined ? peerCount : samples.length);
+    this.#evidenceMs = evidence?.ms ?? 0;
     if (evidence === undefined) this.#noteNoEvidence();
     else this.#becomeDegraded(evidence);
     this.#suspectSlowLinks();
     this.#peerSuspectsDisk = false;
     this.#suspectsDisk = this.degradation === undefined
-      && isOutlier(this.syncs.latestMs - lateMs, healthy.map(({ syncMs }) => syncMs), peerCount);
+      && isOutlier(this.syncs.latestMs - lateMs, samples.map(({ syncMs }) => syncMs), peerCount);
   }
 
   /** Returns the samples of the peers that were heard recently, and the links by which this node is judged. */

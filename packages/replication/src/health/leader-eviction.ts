@@ -1,12 +1,13 @@
-// Moves the leaderships of a degraded node to healthy ones. The node does this itself, because the control plane's
-// leader may be the degraded node. A group stays if its other healthy voters are no quorum: any leader would then wait
-// for this node, and a transfer would only add an interruption.
+// Moves the leaderships of a degraded node to healthier ones. The node does this itself, because the control plane's
+// leader may be the degraded node. A group stays if its healthier voters are no quorum: any leader would then wait
+// for such a node, and a transfer would only add an interruption.
 import { probe } from "@azimuth/foundation/probe.ts";
 import type { ReplicaId } from "@azimuth/raft/types.ts";
 import type { Group } from "../group.ts";
-import { nodeOfReplica } from "../host-api.ts";
 import type { HostContext } from "../host-context.ts";
 import type { HealthMonitor } from "./health-monitor.ts";
+import { quorumRank } from "./health-rank.ts";
+import { bestOf, successorsOf } from "./successors.ts";
 
 /** The election timeouts after which a leader gives up on a regular transfer, and resigns. */
 const timeoutsUntilResignation = 2;
@@ -51,16 +52,13 @@ export class LeaderEviction {
     }
   }
 
-  /** Returns one of the most up-to-date healthy voters. The choice varies by group, which spreads the load. */
-  #successorOf({ id, raft }: Group): ReplicaId | undefined {
-    const { voters } = raft.config;
-    const healthy = raft.progress().filter(({ replica, active, state }) =>
-      active && state !== "snapshot" && voters.includes(replica)
-      && !this.#health.isPeerDegraded(nodeOfReplica(replica)));
-    if (2 * healthy.length <= voters.length) return undefined;
-    const longest = Math.max(...healthy.map(({ match }) => match));
-    const best = healthy.filter(({ match }) => match === longest);
-    return best[id % best.length]?.replica;
+  /** Returns one of the best successors. The choice varies by group, which spreads the load. */
+  #successorOf(group: Group): ReplicaId | undefined {
+    const successors = successorsOf(group, this.#health);
+    const othersRank = quorumRank(successors.map(({ rank }) => rank), group.raft.config.voters.length);
+    if (othersRank >= this.#health.rank) return undefined;
+    const best = bestOf(successors);
+    return best[group.id % best.length]?.replica;
   }
 }
 

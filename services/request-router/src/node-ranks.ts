@@ -1,9 +1,10 @@
-// Decides from the router's pings which nodes its eventually consistent reads avoid: those that call themselves
-// degraded, and those that respond too late to say so. It also reports slow pings, for which a relay may be faster.
+// Learns the nodes' ranks (replication's health-rank.ts) from the router's pings. A node that responds too late to
+// give its rank is very slow. This file also reports slow pings, for which a relay may be faster.
 //
 // A router may share the slow network of a degraded node, as when their whole zone is affected. All other nodes are
-// then slow from here. They are avoided too, so that the nearest replica is chosen after all.
+// then slow from here. They get its rank too, so that the nearest replica is chosen after all.
 import { slowLinkMarginMs } from "@azimuth/cluster/relay/link-prober.ts";
+import { healthRanks } from "@azimuth/replication/health/health-rank.ts";
 
 interface Pings {
   fastestMs: number;
@@ -15,18 +16,19 @@ interface Pings {
 /** The number of pings for which a slow one is remembered. Packet loss delays only some. */
 const slowForPings = 20;
 
-export class DegradedNodes {
+export class NodeRanks {
   readonly #suspectLink: (name: string) => void;
   readonly #pingsByNode = new Map<string, Pings>();
-  readonly #degraded = new Set<string>();
+  /** The ranks of the nodes that are not healthy. */
+  readonly #rankByNode = new Map<string, number>();
 
   constructor(suspectLink: (name: string) => void) {
     this.#suspectLink = suspectLink;
   }
 
-  responded(name: string, ping: { readonly isDegraded: boolean; readonly roundTripMs: number }): void {
-    if (ping.isDegraded) this.#degraded.add(name);
-    else this.#degraded.delete(name);
+  responded(name: string, ping: { readonly rank: number; readonly roundTripMs: number }): void {
+    if (ping.rank === healthRanks.healthy) this.#rankByNode.delete(name);
+    else this.#rankByNode.set(name, ping.rank);
     const pings = this.#pingsOf(name);
     pings.hasTimedOut = false;
     pings.fastestMs = Math.min(pings.fastestMs, ping.roundTripMs);
@@ -40,11 +42,12 @@ export class DegradedNodes {
     this.#suspectLink(name);
   }
 
-  isAvoided(name: string): boolean {
+  rankOf(name: string): number {
     const pings = this.#pingsByNode.get(name);
-    if (pings === undefined) return false;
-    const isNoAlternative = this.#degraded.size > 0 && pings.sinceSlow < slowForPings;
-    return pings.hasTimedOut || isNoAlternative || this.#degraded.has(name);
+    const announced = this.#rankByNode.get(name) ?? healthRanks.healthy;
+    if (pings?.hasTimedOut === true) return Math.max(announced, healthRanks.verySlow);
+    if (pings === undefined || pings.sinceSlow >= slowForPings) return announced;
+    return Math.max(announced, ...this.#rankByNode.values().filter((rank) => rank < healthRanks.stalled));
   }
 
   /** Forgets all nodes but these. */
@@ -52,7 +55,7 @@ export class DegradedNodes {
     for (const name of this.#pingsByNode.keys()) {
       if (names.has(name)) continue;
       this.#pingsByNode.delete(name);
-      this.#degraded.delete(name);
+      this.#rankByNode.delete(name);
     }
   }
 

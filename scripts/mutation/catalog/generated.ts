@@ -23,9 +23,9 @@ export const mutationsOnceDrawn: readonly Mutation[] = [
   },
   {
     name: "transfer leadership to the follower that is furthest behind",
-    file: `${replication}/replication-host.ts`,
-    from: "candidate.match > best.match",
-    to: "candidate.match < best.match",
+    file: `${replication}/health/successors.ts`,
+    from: "Math.max(",
+    to: "Math.min(",
   },
   {
     name: "start another snapshot while one is being installed",
@@ -60,8 +60,8 @@ export const mutationsOnceDrawn: readonly Mutation[] = [
   {
     name: "replace a missing replica in a zone that already has one",
     file: "packages/control-plane/src/autoadmin/plan-replicas.ts",
-    from: "replacementCandidates(view.state, ring, record, { remove: 0, replicas })",
-    to: "replacementCandidates(view.state, ring, record, { remove: 1, replicas })",
+    from: "replacementCandidates(view.state, ring, record, { remove: 0, replicas, rankOf })",
+    to: "replacementCandidates(view.state, ring, record, { remove: 1, replicas, rankOf })",
   },
   {
     name: "accept a pagination token from a table that had another key schema",

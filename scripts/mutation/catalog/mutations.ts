@@ -13,6 +13,7 @@ import { mutationsOfKeySplits } from "./key-splits.ts";
 import { mutationsOfMembership } from "./membership.ts";
 import { mutationsOfNodes } from "./nodes.ts";
 import { mutationsOfPartitions } from "./partitions.ts";
+import { mutationsOfHealth } from "./health.ts";
 import { mutationsOfScrubs } from "./scrubs.ts";
 import { mutationsOfSplits } from "./splits.ts";
 import { mutationsOfStreams } from "./streams.ts";
@@ -530,6 +531,7 @@ export const mutations: readonly Mutation[] = [
   ...mutationsOfNodes,
   ...mutationsOfPartitions,
   ...mutationsOfScrubs,
+  ...mutationsOfHealth,
   ...mutationsOfSplits,
   ...mutationsOfKeySplits,
   ...mutationsOfStreams,

@@ -47,7 +47,7 @@ export class NodeRanks {
     const announced = this.#rankByNode.get(name) ?? healthRanks.healthy;
     if (pings?.hasTimedOut === true) return Math.max(announced, healthRanks.verySlow);
     if (pings === undefined || pings.sinceSlow >= slowForPings) return announced;
-    return Math.max(announced, ...this.#rankByNode.values().filter((rank) => rank < healthRanks.stalled));
+    return Math.max(announced, ...[...this.#rankByNode.values()].filter((rank) => rank < healthRanks.stalled));
   }
 
   /** Forgets all nodes but these. */

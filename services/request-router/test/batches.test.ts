@@ -167,7 +167,7 @@ test("BatchExecuteStatement returns each statement's result at its position", as
     Responses.forEach(({ Item, Error: error }, at) => {
       if (faults[at] !== undefined) return assert.match(error!.Code, /ValidationError|ResourceNotFound/);
       if (scripts[at] === "done") return assert.deepEqual(Item, { ...parts[at]!.key, v: { N: String(reads ? at : at + 100) } });
-      assert.equal(error!.Code, scripts[at] === "throttled" ? "ProvisionedThroughputExceeded" : "InternalServerError");
+      assert.equal(error!.Code, scripts[at] === "throttled" ? "ThrottlingError" : "InternalServerError");
     });
   });
 });

@@ -36,7 +36,7 @@ export class RetryCauses {
       else names.push(name);
     }
     const causes = [...namesByWhat].filter(([, names]) => names.length > 0);
-    if (causes.length === 0) return "the deadline passed before any attempt";
+    if (causes.length === 0) return "the deadline passed before the next step could begin";
     return causes.map(([what, names]) => `${what} ${listed(names.sort())}`).join("; ");
   }
 }

@@ -158,7 +158,7 @@ function reply(
     if ("error" in part) return objectText({ Error: errorJson(part.error), TableName });
     const { table } = part;
     const result = results[position++] as PartResult;
-    if ("failed" in result) return objectText({ Error: errorJson(failureOf(result.failed)), TableName });
+    if ("failed" in result) return objectText({ Error: errorJson(failureOf(result)), TableName });
     const { units: consumed, indexUnits: ofIndexes } = result.outcome as Partial<WriteOutcome>;
     addTo(units, table, consumed ?? 0);
     if (ofIndexes) indexUnits.set(table, addIndexUnits(indexUnits.get(table) ?? noIndexUnits, ofIndexes));
@@ -175,13 +175,15 @@ function reply(
   });
 }
 
-/** An error code is the exception's name without its suffix, except for ValidationException. */
+/** An error code is the exception's name without its suffix, except for two that end in "Error". */
 function errorJson(error: DynamoDbException): string {
-  const Code = error.type === "ValidationException" ? "ValidationError" : error.type.replace(/Exception$/, "");
+  const Code = error.type.replace(/^(Validation|Throttling)Exception$/, "$1Error").replace(/Exception$/, "");
   return JSON.stringify({ Code, Message: error.message, ...error.members });
 }
 
-function failureOf(failed: "throttled" | "unavailable"): DynamoDbException {
-  return failed === "throttled" ? throughputExceeded()
-    : new DynamoDbException("InternalServerError", "Internal server error", 500);
+function failureOf(result: Extract<PartResult, { readonly failed: string }>): DynamoDbException {
+  if (result.failed !== "throttled") return new DynamoDbException("InternalServerError", "Internal server error", 500);
+  const { refused } = result;
+  const isOverload = refused?.type === "ThrottlingException" && refused.reasons === undefined;
+  return isOverload ? new DynamoDbException("ThrottlingException", refused.message) : throughputExceeded();
 }

@@ -35,9 +35,10 @@ import { encodeEntry } from "../entry-codec.ts";
 import { isExclusive, type GlobalWork } from "../global/global-work.ts";
 import { arrivingWrite, bypassesJournal, hasJournalReply, replicationUpdate } from "../global/global-writes.ts";
 import { withNewVersion } from "../global/item-versions.ts";
-import { decideBatchMax, queuedChangesMax, queuedChangesOfRetriesMax, writesInFlightMax } from "../limits.ts";
+import { queuedChangesMax, queuedChangesOfRetriesMax, writesInFlightMax } from "../limits.ts";
 import { askAncestors, findRecord, isFindRecord } from "./ancestor-records.ts";
 import { Overlay } from "./overlay.ts";
+import { ProposalWindow } from "./proposal-window.ts";
 import type { ReplicaState } from "../replica-state.ts";
 import type { PartitionReply, WriteRequest } from "../requests.ts";
 import { changedItem, changeOf } from "../streams/item-change.ts";
@@ -72,6 +73,7 @@ interface Pending {
   recordKeys: readonly Uint8Array[];
   /** Whether its record may be with the partition's ancestors, which have not been asked yet. */
   mayPrecedeSplit: boolean;
+  readonly queuedAt: number;
   readonly deadline: number;
   readonly done: (reply: PartitionReply) => void;
   /** For a traced request: its span, the span that ends with its decision, and the key of its item. */
@@ -89,6 +91,7 @@ class LeaderWritePath implements WritePath {
   readonly #deps: PartitionDeps;
   readonly #state: ReplicaState;
   readonly #overlay = new Overlay();
+  readonly #window = new ProposalWindow();
   /** Waiters for entries in the overlay, by log index: a retry responds when its earlier attempt is applied. */
   readonly #waitingByIndex = new Map<number, ((result: ProposalResult) => void)[]>();
   #queue: Pending[] = [];
@@ -173,7 +176,8 @@ class LeaderWritePath implements WritePath {
     const mayPrecedeSplit = request !== undefined && beginsWithin(descriptor, task.token)
       && !isTransactionCommand(request.command);
     const deadline = request?.deadline ?? Infinity;
-    this.#queue.push({ task, recordKeys: [], mayPrecedeSplit, deadline, done: respond, trace });
+    const queuedAt = this.#deps.clock.now();
+    this.#queue.push({ task, recordKeys: [], mayPrecedeSplit, queuedAt, deadline, done: respond, trace });
     this.#schedule();
   }
 
@@ -191,14 +195,18 @@ class LeaderWritePath implements WritePath {
     });
   }
 
+  #mustWait(): boolean {
+    return this.#exclusive !== undefined || (this.#window.isFull && this.#state.readyTerm !== 0);
+  }
+
   #hasWork(): boolean {
-    if (this.#exclusive !== undefined) return false;
+    if (this.#mustWait()) return false;
     return this.isSealed ? this.#queue.some(({ task }) => task.passesSeal) : this.#queue.length > 0;
   }
 
   /** Removes and returns the next tasks to decide, in order. */
   #takeBatch(): readonly Pending[] {
-    if (!this.isSealed) return this.#queue.splice(0, decideBatchMax);
+    if (!this.isSealed) return this.#queue.splice(0, this.#window.batchMax);
     const passing = this.#queue.filter(({ task }) => task.passesSeal);
     this.#queue = this.#queue.filter(({ task }) => !task.passesSeal);
     return passing;
@@ -290,11 +298,15 @@ class LeaderWritePath implements WritePath {
     const now = this.#deps.clock.now();
     for (const pending of batch) {
       // The keys of the remaining tasks are read again afterwards.
-      if (this.#exclusive !== undefined) return void this.#queue.unshift(...batch.slice(batch.indexOf(pending)));
+      if (this.#mustWait()) return void this.#queue.unshift(...batch.slice(batch.indexOf(pending)));
       if (this.#state.readyTerm !== term) pending.done(this.#notLeader());
-      else if (now > pending.deadline) pending.done({ status: "overloaded" });
+      else if (this.#isShed(pending, now)) pending.done({ status: "overloaded", queuedMs: now - pending.queuedAt });
       else this.#decideOne(pending, found, generation);
     }
+  }
+
+  #isShed({ deadline, queuedAt }: Pending, now: number): boolean {
+    return now > deadline || (deadline < Infinity && this.#window.hasWaitedTooLong(now - queuedAt));
   }
 
   #decideOne(pending: Pending, found: ReadonlyMap<string, Uint8Array | undefined>, generation: number): void {
@@ -397,6 +409,9 @@ class LeaderWritePath implements WritePath {
       streamWork: works.streamWork, archiveWork: works.archiveWork, globalWork,
       effects: unseen.length === 0 ? effects : [...effects, ...unseen],
     });
+    const bytes = data.length;
+    const queuedMs = this.#window.hasBacklog ? this.#deps.clock.now() - pending.queuedAt : 0;
+    this.#window.proposed(bytes);
     this.#undecided++;
     if (isExclusive(globalWork)) this.#exclusive = globalWork;
     const index = this.#deps.host.propose(partition, data, (result) => {
@@ -404,7 +419,9 @@ class LeaderWritePath implements WritePath {
       if (this.#opening === works.streamWork) this.#opening = undefined;
       if (globalWork !== undefined && this.#exclusive === globalWork) this.#endExclusive();
       if (index !== 0) this.#settle(index, result);
-      pending.done(replyToProposal(result, outcome));
+      const reply = replyToProposal(result, outcome);
+      pending.done(queuedMs > 0 && reply.status === "ok" ? { ...reply, queuedMs } : reply);
+      if (this.#window.settled(bytes, this.#queue.length) && this.#hasWork()) this.#schedule();
       this.#checkDrained();
     }, pending.trace?.span);
     if (index === 0) return;
@@ -492,6 +509,7 @@ class LeaderWritePath implements WritePath {
     this.#quiet = undefined;
     this.#overlay.clear();
     this.#state.changeClock.leadershipLost();
+    if (this.#window.isFull) this.#schedule();
   }
 
   leaderReady(): void {

@@ -13,6 +13,7 @@ import type { Metrics } from "@azimuth/foundation/metrics.ts";
 import type { RouterRequest } from "@azimuth/aws-protocol/router-request.ts";
 import type { Plan } from "@azimuth/operations/plan.ts";
 import { Backlog, type BacklogLimits, type ShedReason } from "./backlog.ts";
+import type { LimitSettings } from "./concurrency-limit.ts";
 import { Flows } from "./request-cost.ts";
 import { RequestQueue, type Permit, type RequestQueueDeps } from "./request-queue.ts";
 
@@ -47,6 +48,8 @@ const limitSettings = {
   "transact-get": { initial: 256, slowMs: 2000 },
   "transact-write": { initial: 256, slowMs: 3000 },
 };
+/** A request that takes this share of a short time limit is slow in any case. */
+const slowShareMax = 0.6;
 /** The least weights of reads of unknown size. They bound a burst of heavy ones that no estimate has foreseen. */
 const pageCommands = 8;
 const searchCommands = 32;
@@ -82,6 +85,8 @@ export function createLoadShedder(deps: LoadShedderDeps, timeLimitMs: number): L
   const ofSmall = { clock, backlog: backlogOf("small") };
   const forLarge = new RequestQueue({ clock, backlog: backlogOf("large") }, limitSettings.large);
   const queuesByNode: Partial<Record<Plan["kind"], RequestQueue>>[] = [];
+  const settingsOf = (kind: keyof typeof limitSettings): LimitSettings =>
+    ({ ...limitSettings[kind], slowMs: Math.min(limitSettings[kind].slowMs, slowShareMax * timeLimitMs) });
   const flows = new Flows();
   return {
     enterLarge: ({ target, body, client }) =>
@@ -91,7 +96,7 @@ export function createLoadShedder(deps: LoadShedderDeps, timeLimitMs: number): L
       const work = workOf(deps, plan);
       if (work === undefined) return undefined;
       const queues = queuesByNode[work.node] ??= {};
-      const queue = queues[plan.kind] ??= new RequestQueue(ofSmall, limitSettings[plan.kind]);
+      const queue = queues[plan.kind] ??= new RequestQueue(ofSmall, settingsOf(plan.kind));
       const assumedBytes = plan.kind === "range-read" ? firstPageBytes / pageCommands : 0;
       const flow = flows.of(target.operation, work.flowId, assumedBytes);
       return queue.enter({ flow, commands: work.commands, bodyBytes: body.length, client });

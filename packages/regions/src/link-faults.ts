@@ -2,11 +2,8 @@
 // target knows of it: its routers get the fault with the names of the regions on the other side among its `peers`, and
 // apply it to what they send and to what they receive.
 import type { ActiveFaults } from "@azimuth/faults/active-faults.ts";
+import { timeoutMinMs, timeoutsMax } from "@azimuth/faults/lossy-stream.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
-
-/** Packet loss is emulated as TCP shows it, with the same numbers as inside a region (rpc/faulty-network.ts). */
-const firstRetransmitMs = 200;
-const retransmitsMax = 4;
 
 /** Returns the delay that this router's faults add to one message to or from `peer`, or undefined if it is dropped. */
 export function faultDelayMs(
@@ -20,11 +17,12 @@ export function faultDelayMs(
   for (const { fault: { ms, jitterMs = 0 }, peers } of faults.of("delay")) {
     if (peers?.includes(peer)) delayMs += Math.max(0, ms + (2 * random.next() - 1) * jitterMs);
   }
+  // Each request has a connection to itself, so no later packet reveals a loss, and only the timeouts apply.
   for (const { fault: { percent }, peers } of faults.of("loss")) {
     if (!peers?.includes(peer)) continue;
     for (let retransmits = 0; random.chance(percent / 100); retransmits++) {
-      if (retransmits === retransmitsMax) return undefined;
-      delayMs += firstRetransmitMs * 2 ** retransmits;
+      if (retransmits === timeoutsMax) return undefined;
+      delayMs += timeoutMinMs * 2 ** retransmits;
     }
   }
   return delayMs;

@@ -1,20 +1,15 @@
 // Injects network faults between this process and some of its peers: delay, packet loss and one-way partitions. A lane
 // is one direction of one connection. Frames leave it in the order in which they entered, as on TCP, so a late frame
-// blocks those behind it. A lost frame is retransmitted with exponential backoff, and the connection breaks after too
-// many retransmissions. While no fault applies to the peer, a frame passes immediately. Partitions in both directions
-// are in network-partition.ts.
+// blocks those behind it. Lost frames are retransmitted by the rule of packages/faults, lossy-stream.ts. While no fault
+// applies to the peer, a frame passes immediately. Partitions in both directions are in network-partition.ts.
 import type { ActiveFaults } from "@azimuth/faults/active-faults.ts";
+import { LossyStream } from "@azimuth/faults/lossy-stream.ts";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { Address } from "./transport.ts";
 
-/** The first retransmission timeout, as on Linux. */
-const firstRetransmitMs = 200;
-/**
- * The limit of retransmissions. Linux continues for 15 minutes, but here a peer is disconnected after seconds of
- * silence.
- */
-const retransmitsMax = 4;
+/** The round trip of a link without a delay, which is about that between two zones. */
+const baseRoundTripMs = 1;
 
 export interface FaultyNetworkDeps {
   readonly clock: Clock;
@@ -26,9 +21,6 @@ interface LateFrame {
   readonly at: number;
   readonly deliver: () => void;
 }
-
-/** The time after which a frame that is never delivered breaks its connection. */
-const giveUpMs = firstRetransmitMs * (2 ** retransmitsMax - 1);
 
 export class FaultyNetwork {
   readonly #deps: FaultyNetworkDeps;
@@ -57,7 +49,7 @@ export class FaultyNetwork {
 export class Lane {
   readonly #deps: FaultyNetworkDeps;
   readonly #peer: Address;
-  readonly #broken: () => void;
+  readonly #stream: LossyStream;
   readonly #closed: () => void;
   #late: LateFrame[] = [];
   #timer: Timer | undefined;
@@ -65,43 +57,48 @@ export class Lane {
   constructor(deps: FaultyNetworkDeps, peer: Address, broken: () => void, closed: () => void) {
     this.#deps = deps;
     this.#peer = peer;
-    this.#broken = broken;
+    this.#stream = new LossyStream({
+      clock: deps.clock, broken, isLost: () => this.#isLost(), roundTripMs: () => baseRoundTripMs + 2 * this.#delayMs(),
+    });
     this.#closed = closed;
   }
 
   /** The number of delayed frames. */
   get length(): number {
-    return this.#late.length;
+    return this.#late.length + this.#stream.length;
   }
 
   /** Runs `deliver` immediately or after the frame's delay. It never runs if the lane is closed first. */
   pass(deliver: () => void): void {
-    const { clock, faults } = this.#deps;
-    if (!faults.anyActive && this.#late.length === 0) return deliver();
-    const pauseMs = this.#delayMs();
-    const retransmitMs = this.#retransmitMs();
-    if (pauseMs === 0 && retransmitMs === 0 && this.#late.length === 0) return deliver();
-    const at = Math.max(this.#late.at(-1)?.at ?? 0, clock.now() + pauseMs + (retransmitMs ?? giveUpMs));
-    this.#late.push({ at, deliver: retransmitMs === undefined ? this.#broken : deliver });
-    if (this.#late.length === 1) this.#wait();
+    if (!this.#deps.faults.anyActive && this.length === 0) deliver();
+    else this.#stream.send(() => this.#delay(deliver));
   }
 
   /** Delivers the delayed frames immediately if their fault has ended. */
   changed(): void {
-    if (this.#late.length === 0 || this.#isFaulty()) return;
+    if (this.length === 0 || this.#isFaulty()) return;
     this.#timer?.cancel();
     for (const { deliver } of this.#late.splice(0)) deliver();
+    this.#stream.flush();
   }
 
   close(): void {
     this.#timer?.cancel();
     this.#late = [];
+    this.#stream.close();
     this.#closed();
   }
 
   #isFaulty(): boolean {
     const { faults } = this.#deps;
     return [...faults.of("delay"), ...faults.of("loss")].some(({ peers }) => peers?.includes(this.#peer));
+  }
+
+  #delay(deliver: () => void): void {
+    const delayMs = this.#delayMs();
+    if (delayMs === 0 && this.#late.length === 0) return deliver();
+    this.#late.push({ at: Math.max(this.#late.at(-1)?.at ?? 0, this.#deps.clock.now() + delayMs), deliver });
+    if (this.#late.length === 1) this.#wait();
   }
 
   #delayMs(): number {
@@ -113,18 +110,10 @@ export class Lane {
     return delayMs;
   }
 
-  /** Returns the time until a transmission succeeds, or undefined if none does. */
-  #retransmitMs(): number | undefined {
+  #isLost(): boolean {
     const { faults, random } = this.#deps;
-    let waitMs = 0;
-    for (const { fault: { percent }, peers } of faults.of("loss")) {
-      if (!peers?.includes(this.#peer)) continue;
-      for (let retransmits = 0; random.chance(percent / 100); retransmits++) {
-        if (retransmits === retransmitsMax) return undefined;
-        waitMs += firstRetransmitMs * 2 ** retransmits;
-      }
-    }
-    return waitMs;
+    return faults.of("loss")
+      .some(({ fault, peers }) => peers?.includes(this.#peer) === true && random.chance(fault.percent / 100));
   }
 
   #wait(): void {

@@ -4,11 +4,18 @@
 // network partition or a hung process closes nothing by itself, so clients would wait for minutes, whereas AWS SDKs
 // reconnect immediately after a close. While no router accepts connections, a new client is held for a while, because
 // the SDKs give up after three failed connections, which take a fraction of a second.
+//
+// New connections go to the routers in the best state (packages/operator, router-choice.ts). A router that is shifted
+// or in a slow zone closes its own connections between requests, so that none fails.
 //   node deploy/balancer.ts --listen 0.0.0.0:8000 --to router-1:8000/7400,router-2:8000/7400
 import { connect, createServer, isIP, type LookupFunction, type Server, type Socket } from "node:net";
 import { formatAddress, parseAddress } from "@azimuth/foundation/address.ts";
 import { parseListen, parseWords } from "@azimuth/foundation/flags.ts";
 import { createFetchJson } from "@azimuth/operator/http-client.ts";
+import { stringAt } from "@azimuth/operator/json-fields.ts";
+import {
+  compareRouterStates, parseRouterState, preferredRouters, type RouterState,
+} from "@azimuth/operator/router-choice.ts";
 import { createAddressBook } from "@azimuth/rpc/address-book.ts";
 
 export interface Target {
@@ -24,7 +31,7 @@ export interface BalancerOptions {
   readonly connectLimitMs: number;
   /** How long a client is held while no target accepts. */
   readonly holdTimeoutMs: number;
-  readonly isHealthy: (target: Target) => Promise<boolean>;
+  readonly askState: (target: Target) => Promise<RouterState>;
 }
 
 export interface Balancer {
@@ -37,6 +44,7 @@ interface Route {
   readonly target: Target;
   readonly connections: Set<Socket>;
   failures: number;
+  state: RouterState;
 }
 
 const connectionsMax = 10_000;
@@ -51,15 +59,17 @@ const addresses = createAddressBook();
 const fetchJson = createFetchJson(undefined, undefined, addresses);
 
 export function createBalancer(options: BalancerOptions): Balancer {
-  const routes = options.targets.map((target): Route => ({ target, connections: new Set(), failures: 0 }));
+  const routes = options.targets.map((target): Route =>
+    ({ target, connections: new Set(), failures: 0, state: "healthy" }));
   let next = 0;
   const server = createServer({ noDelay: true, pauseOnConnect: true, allowHalfOpen: true }, (client) => {
     client.on("error", () => client.destroy());
     const inTurn = [...routes.slice(next), ...routes.slice(0, next)];
-    next = (next + 1) % routes.length;
+    const [first] = preferredRouters(inTurn, ({ state }) => state);
+    next = (routes.indexOf(first as Route) + 1) % routes.length;
     const giveUpAt = performance.now() + options.holdTimeoutMs;
     const attempt = (): void => {
-      const healthyFirst = inTurn.toSorted((left, right) => Number(isDown(left)) - Number(isDown(right)));
+      const healthyFirst = inTurn.toSorted((left, right) => compareRouterStates(left.state, right.state));
       tryRoutes(client, healthyFirst, options.connectLimitMs, () => {
         if (performance.now() + holdMs > giveUpAt) client.destroy();
         else setTimeout(attempt, holdMs);
@@ -70,16 +80,14 @@ export function createBalancer(options: BalancerOptions): Balancer {
   server.maxConnections = connectionsMax;
   return {
     server,
-    checkHealth: async () => void (await Promise.all(routes.map((route) => check(route, options.isHealthy)))),
+    checkHealth: async () => void (await Promise.all(routes.map((route) => check(route, options.askState)))),
   };
 }
 
-function isDown(route: Route): boolean {
-  return route.failures >= failuresMax;
-}
-
-async function check(route: Route, isHealthy: BalancerOptions["isHealthy"]): Promise<void> {
-  route.failures = (await isHealthy(route.target)) ? 0 : route.failures + 1;
+async function check(route: Route, ask: BalancerOptions["askState"]): Promise<void> {
+  const state = await ask(route.target);
+  route.failures = state === "unhealthy" ? route.failures + 1 : 0;
+  if (state !== "unhealthy" || route.failures >= failuresMax) route.state = state;
   // Close connections only at the transition. Later ones were made as a last resort, and may work.
   if (route.failures !== failuresMax) return;
   for (const connection of route.connections) connection.destroy();
@@ -118,11 +126,11 @@ function join(client: Socket, upstream: Socket): void {
   upstream.pipe(client);
 }
 
-async function askHealth({ host, healthPort: port }: Target): Promise<boolean> {
+async function askState({ host, healthPort: port }: Target): Promise<RouterState> {
   const url = `http://${formatAddress({ host, port })}/health`;
   // A new connection and its DNS lookup would cost more than the check.
   const reply = await fetchJson(url, { timeoutMs: healthLimitMs, keepAlive: true });
-  return reply.kind === "reply" && reply.status === 200;
+  return reply.kind === "reply" && reply.status === 200 ? parseRouterState(stringAt(reply.body, "state")) : "unhealthy";
 }
 
 /** Resolves host names through a cache, because DNS may not know a router while it is partitioned. */
@@ -152,7 +160,7 @@ export function parseBalancerArguments(words: readonly string[]) {
 }
 
 export function startBalancer({ host, port, targets }: ReturnType<typeof parseBalancerArguments>): void {
-  const { server, checkHealth } = createBalancer({ targets, connectLimitMs, holdTimeoutMs, isHealthy: askHealth });
+  const { server, checkHealth } = createBalancer({ targets, connectLimitMs, holdTimeoutMs, askState });
   server.listen(port, host);
   const checkForEver = (): void => void checkHealth().then(() => setTimeout(checkForEver, checkEveryMs));
   checkForEver();

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { connect, createServer, type AddressInfo, type Server } from "node:net";
 import { test, type TestContext } from "node:test";
+import type { RouterState } from "@azimuth/operator/router-choice.ts";
 import { createBalancer, parseTarget } from "../balancer.ts";
 
 const host = "127.0.0.1";
@@ -32,12 +33,12 @@ function talk(port: number, text: string): Promise<string> {
 
 async function setUp(context: TestContext, servers: readonly Server[], holdTimeoutMs = 0) {
   const ports = await Promise.all(servers.map((server) => listen(context, server)));
-  const unhealthy = new Set<number>();
+  const states = new Map<number, RouterState>();
   const { server, checkHealth } = createBalancer({
     targets: ports.map((port) => ({ host, port, healthPort: 1 })), connectLimitMs: 10_000, holdTimeoutMs,
-    isHealthy: async (target) => !unhealthy.has(ports.indexOf(target.port)),
+    askState: async (target) => states.get(ports.indexOf(target.port)) ?? "healthy",
   });
-  return { port: await listen(context, server), checkHealth, unhealthy };
+  return { port: await listen(context, server), checkHealth, states };
 }
 
 test("connections are distributed round-robin and forwarded in both directions", async (context) => {
@@ -55,24 +56,24 @@ test("when a router is gone every connection reaches another one", async (contex
 });
 
 test("a router that fails two health checks in a row loses its connections and gets no new ones until it is healthy", async (context) => {
-  const { port, checkHealth, unhealthy } = await setUp(context, [named("one"), named("two")]);
+  const { port, checkHealth, states } = await setUp(context, [named("one"), named("two")]);
   const held = connect(port, host);
   await new Promise((resolve) => held.once("data", resolve));
   const lost = new Promise<void>((resolve) => held.on("error", () => undefined).on("close", () => resolve()));
-  unhealthy.add(0);
+  states.set(0, "unhealthy");
   await checkHealth();
   assert.equal(held.destroyed, false, "once is no proof");
   await checkHealth();
   await lost;
   assert.deepEqual([await talk(port, ""), await talk(port, "")], ["two;", "two;"]);
-  unhealthy.clear();
+  states.clear();
   await checkHealth();
   assert.deepEqual([await talk(port, ""), await talk(port, "")].toSorted(), ["one;", "two;"]);
 });
 
 test("when every router is unhealthy, connections are still forwarded", async (context) => {
-  const { port, checkHealth, unhealthy } = await setUp(context, [named("one")]);
-  unhealthy.add(0);
+  const { port, checkHealth, states } = await setUp(context, [named("one")]);
+  states.set(0, "unhealthy");
   await checkHealth();
   await checkHealth();
   const held = connect(port, host);
@@ -117,4 +118,22 @@ test("when a router's connection breaks, so does its client's", async (context) 
 test("a target is a host, a port and a health port", () => {
   assert.deepEqual(parseTarget(" router-1:8000/7400"), { host: "router-1", port: 8000, healthPort: 7400 });
   for (const bad of ["router-1", ":80/1", "a:b/1", "a:80", ""]) assert.throws(() => parseTarget(bad), RangeError);
+});
+
+test("new connections spread evenly over the routers in the best state, and open ones are not broken", async (context) => {
+  const { port, checkHealth, states } = await setUp(context, [named("a"), named("b"), named("c")]);
+  const held = connect(port, host).setEncoding("utf8");
+  context.after(() => void held.destroy());
+  await new Promise((resolve) => held.once("data", resolve));
+  const reachedWith = async (...given: RouterState[]): Promise<string> => {
+    for (const [position, state] of given.entries()) states.set(position, state);
+    await checkHealth();
+    await checkHealth();
+    return (await Promise.all(Array.from({ length: 6 }, () => talk(port, "")))).toSorted().join("");
+  };
+  assert.equal(await reachedWith("slow-zone", "healthy", "healthy"), "b;b;b;c;c;c;");
+  assert.equal(await reachedWith("slow-zone", "shifted", "unhealthy"), "a;a;a;a;a;a;");
+  assert.equal(await reachedWith("shifted", "shifted", "shifted"), "a;a;b;b;c;c;");
+  held.write("still open");
+  assert.equal(await new Promise((resolve) => held.once("data", resolve)), "still open");
 });

@@ -179,7 +179,7 @@ paths:
     post:
       operationId: kill
       tags: [Processes]
-      summary: Kill a process or a zone, as in a power failure
+      summary: Kill a process or a zone, as in a crash
       requestBody: { $ref: "#/components/requestBodies/Target" }
       responses:
         "200": { $ref: "#/components/responses/Processes" }
@@ -714,12 +714,13 @@ components:
       required: [kind]
       properties:
         kind:
-          enum: [kill, pause, stop, restart, cut, delay, loss, slow-disk, full-disk, failed-sync, wipe, corrupt,
+          enum: [kill, pause, stop, restart, cut, delay, loss, shift, slow-disk, full-disk, failed-sync, wipe, corrupt,
             clock-jump, clock-drift, responses, endpoint, stale-reads, index-lag, pause-replication, replication-lag]
         target: { type: string, description: 'A process, a zone, or "leader of TABLE".' }
         forMs: { type: number, description: The time after which the fault ends by itself. }
         from: { type: string, description: The other side of a network fault. }
         oneWay: { type: boolean }
+        silent: { type: boolean }
         ms: { type: number, description: "The delay, offset or lag." }
         jitterMs: { type: number }
         percent: { type: number }

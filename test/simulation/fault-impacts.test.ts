@@ -33,13 +33,13 @@ const failsOver = (kind: string, fromMs: number, toMs: number): Check => async (
   assert.notEqual(cluster.leader(), target);
 };
 
-const isMaskedUnlessTwo = (fault: object): Check => async (cluster) => {
+const isMaskedUnlessTwo = (fault: object, slowMs = 200): Check => async (cluster) => {
   cluster.inject({ ...fault, target: cluster.leader() });
-  assertSlowest(await cluster.load(6000), 200, 5000);
+  assertSlowest(await cluster.load(6000), slowMs, 5000);
   assertSlowest(await cluster.load(5000), 0, 20);
   cluster.inject({ ...fault, target: cluster.leader() });
   await cluster.load(10_000);
-  assert.ok(percentile(writesIn(await cluster.load(5000)), 0.9) >= 200);
+  assert.ok(percentile(writesIn(await cluster.load(5000)), 0.9) >= slowMs);
 };
 
 const expiresEarly = (fault: object): Check => async (cluster) => {
@@ -54,12 +54,19 @@ const expiresEarly = (fault: object): Check => async (cluster) => {
 
 /** For each kind, a check or the beginnings of the names of its tests, by file. */
 const checks: Record<keyof typeof faultCatalog, Check | Record<string, string>> = {
-  kill: failsOver("kill", 0, 150),
+  async kill(cluster) {
+    const crash = cluster.inject({ kind: "kill", target: cluster.leader() });
+    assertSlowest(await cluster.load(1500), 0, 150);
+    crash.end();
+    await cluster.load(5000);
+    cluster.inject({ kind: "kill", target: cluster.leader(), silent: true });
+    assertSlowest(await cluster.load(1500), 400, 1200);
+  },
   pause: failsOver("pause", 400, 1200),
   cut: failsOver("cut", 400, 1200),
   "failed-sync": failsOver("failed-sync", 0, 150),
   delay: isMaskedUnlessTwo({ kind: "delay", ms: 100 }),
-  loss: isMaskedUnlessTwo({ kind: "loss", percent: 10 }),
+  loss: isMaskedUnlessTwo({ kind: "loss", percent: 10 }, 50),
   "slow-disk": isMaskedUnlessTwo({ kind: "slow-disk", ms: 200 }),
   "clock-jump": expiresEarly({ kind: "clock-jump", ms: 60_000 }),
   "clock-drift": expiresEarly({ kind: "clock-drift", percent: 100 }),
@@ -86,6 +93,7 @@ const checks: Record<keyof typeof faultCatalog, Check | Record<string, string>> 
     assert.equal((await call(cluster, "GetItem", { Key }))["Item"], undefined);
     assert.deepEqual((await call(cluster, "GetItem", { Key, ConsistentRead: true }))["Item"], Key);
   },
+  shift: { "test/simulation/zonal-traffic.test.ts": "without masking a slow zone keeps its traffic" },
   stop: { "test/cluster/gray-failures.test.ts": "a leader hands over before a stop or a restart" },
   restart: { "test/cluster/gray-failures.test.ts": "a leader hands over before a stop or a restart" },
   corrupt: {

@@ -33,7 +33,7 @@ test("an error in a service or its traffic names its line and its cause", () => 
     ["traffic:\n  requests:\n    - send: PUT /a\n      json: { id: {id} }", /^5: put the placeholder in quotes: "{id}"/],
     ["traffic:\n  headers: { X-Key: \"a\\nsecret\" }\n  requests: [GET /]",
       /^3: the header "X-Key" needs a valid name and one line of Latin-1$/],
-    ["steps: [{ fault: shift, target: az-1 }]", /^2: a step needs "for"/],
+    ["steps: [{ fault: disconnect, target: az-1 }]", /^2: a step needs "for"/],
     ["steps: [{ command: a, target: az-1 }]", /^2: unknown field "target" in a step/],
   ] as const) {
     const file = readDrillFile(`name: x\n${text}`);
@@ -45,7 +45,7 @@ test("a drill that cannot run as it is says what it lacks", () => {
   for (const [text, expected] of [
     [service, /has no traffic/], ["traffic: { requests: [GET /] }", /but no service/],
     ["assertions: [user errors: 1%]", /needs a service/], [`${reading}assertions: [lost: 0]`, /needs a request that writes/],
-    ["steps: [{ fault: shift, target: az-1, for: 1s }]", /shift needs a service that the drill starts/],
+    ["steps: [{ fault: terminate, target: az-1, for: 1s }]", /terminate needs a service that the drill starts/],
     ["service: { url: 'http://localhost:1' }\nsteps: [{ fault: kill, target: instance-1, for: 1s }]", /instance-1 needs a service/],
     [`${reading}steps: [{ fault: slow-disk, target: instance-1, ms: 1, for: 1s }]`, /applies to the database/],
     [`${service}traffic: { rate: 5000, requests: [GET /] }\nsteady: 2min`, /exceed the limit of 500000 requests/],

@@ -90,10 +90,19 @@ export const faultCatalog = {
   kill: defineFault({
     ...processFault,
     title: "Crash",
-    description: "Kills the process, as in a power failure (SIGKILL). Only data synced to disk is sure to survive.",
-    impact: "Partitions that the target led are unavailable for about 0.1 s, until failover.",
+    description: "Kills the process, as in a crash (SIGKILL). Its machine resets its connections, unless the kill is " +
+      "silent. Only data synced to disk is sure to survive.",
+    impact: "Partitions that the target led are unavailable until failover: for about 0.1 s after a crash, and for " +
+      "about 0.6 s after a power loss.",
+    parameters: {
+      target,
+      silent: {
+        type: "boolean", label: "Silent (power loss)",
+        help: "Reset no connection, as in a power loss. Peers notice only by their timeouts.",
+      },
+    },
     example: { target: "az-2" },
-    describe: (fault) => `${fault.target} is killed`,
+    describe: (fault) => `${fault.target} ${fault.silent === true ? "loses power" : "is killed"}`,
   }),
   pause: defineFault({
     ...processFault,
@@ -143,8 +152,8 @@ export const faultCatalog = {
     title: "Network latency",
     category: "Network",
     description: "Delays messages between the target and the other side, in both directions.",
-    impact: "Requests are slower for a few seconds, until leaders and reads have left the target. Writes stay " +
-      "slow if two of a partition's three replicas are affected.",
+    impact: "Requests are slower for a few seconds, until leaders, reads and a zone's clients have left the " +
+      "target. Writes stay slow if two of a partition's three replicas are affected.",
     parameters: {
       target, from,
       ms: { ...duration, required: true, label: "Delay (ms)", help: "The delay in each direction.", suggested: 100 },
@@ -167,7 +176,8 @@ export const faultCatalog = {
     title: "Packet loss",
     category: "Network",
     description: "Emulates packet loss under TCP: a connection stalls until retransmission, or breaks.",
-    impact: "Some requests stall for 0.2 s or more, until leaders and reads have left the target. The stalls " +
+    impact: "A busy connection recovers within a few round trips. On a quiet one, some requests stall until its next " +
+      "packet or a timeout of 0.2 s. Leaders and reads then leave the target, but the stalls " +
       "continue if two of a partition's three replicas are affected.",
     parameters: {
       target, from,
@@ -179,6 +189,18 @@ export const faultCatalog = {
     describe: (fault) =>
       `between ${fault.target} and ${fault.from ?? "the others"} ${fault.percent} % of the packets are lost`,
     identify: (fault) => [otherSide(fault)],
+  }),
+  shift: defineFault({
+    ...inRouters,
+    title: "Zonal shift",
+    category: "Network",
+    description: "Shifts traffic away from the target's routers. While a service runs in the zones, it applies to " +
+      "the service's instances instead.",
+    impact: "The load balancer of Compose or of a simulation uses the other routers, and no request fails. If no " +
+      "other router is healthy, the traffic stays.",
+    parameters: { target },
+    example: { target: "az-1" },
+    describe: (fault) => `traffic is shifted away from ${fault.target}`,
   }),
   "slow-disk": defineFault({
     ...inNodes,

@@ -225,11 +225,17 @@ class Agent implements HostAgent {
   }
 
   async #inject(request: FaultRequest): Promise<HttpReply | undefined> {
-    const { names, fault: { kind } } = request;
+    const { names, fault, fault: { kind } } = request;
     if (kind === "pause" && !this.#deps.processes.canPause) return cannotPause;
     if (!this.#manager.canAccept(request.fault)) return tooMany;
+    const isSilent = fault.kind === "kill" && fault.silent === true;
+    // Without SIGSTOP a power loss is a crash, and is listed as one.
+    if (isSilent && !this.#deps.processes.canPause) {
+      return this.#inject({ ...request, fault: { kind: "kill", target: fault.target } });
+    }
     const since = this.#deps.clock.wallNow();
-    if (isProcessAction(kind)) await Promise.all(names.map((name) => this.#supervisor[kind](name)));
+    if (isSilent) await Promise.all(names.map((name) => this.#supervisor.powerOff(name)));
+    else if (isProcessAction(kind)) await Promise.all(names.map((name) => this.#supervisor[kind](name)));
     if (kind === "restart") {
       await Promise.all(names.map((name) => this.#waitForStartup(name)));
       this.#manager.remember({ fault: request.fault, processes: names, since });

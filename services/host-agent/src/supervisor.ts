@@ -1,7 +1,10 @@
-// Supervises the processes of one host and executes commands on them: start, kill (power loss), pause and
+// Supervises the processes of one host and executes commands on them: start, kill (a crash), pause and
 // resume (a hang), stop (SIGTERM, then SIGKILL) and restart. Commands on one process run one after another, except
 // kill, which never waits for anything. State changes to "killed", "stopped" or "exited" only when the operating
 // system has reported the end of the process.
+//
+// A power loss is the exception. The operating system would reset the connections of a killed process, so the process
+// is frozen instead, and counts as killed. It never runs again: the next start, stop or kill ends it with SIGKILL.
 //
 //   running --pause--> paused --resume--> running
 //   running|paused --kill--> killed, --stop--> stopped, --by itself--> exited;  any of the three --restart--> running
@@ -36,6 +39,8 @@ export interface Supervisor {
   resolve(target: string): readonly string[];
   start(name: string): Promise<void>;
   kill(name: string): Promise<void>;
+  /** Kills the process without a sign to its peers. It needs a system that can pause. */
+  powerOff(name: string): Promise<void>;
   pause(name: string): Promise<void>;
   resume(name: string): Promise<void>;
   stop(name: string): Promise<void>;
@@ -112,6 +117,7 @@ export function createSupervisor(deps: SupervisorDeps, config: SupervisorConfig)
 
   const launch = async (entry: Entry): Promise<void> => {
     entry.restartTimer?.cancel();
+    if (isPoweredOff(entry)) await kill(entry);
     if (entry.handle !== undefined) return;
     entry.endsAs = "exited";
     entry.starts++;
@@ -148,7 +154,18 @@ export function createSupervisor(deps: SupervisorDeps, config: SupervisorConfig)
     return whenEnded(entry);
   };
 
+  const powerOff = async (entry: Entry): Promise<void> => {
+    if (isPoweredOff(entry)) return;
+    // A command that is already ending the process waits for its exit.
+    if (entry.endsAs !== "exited" || entry.handle?.signal("SIGSTOP") !== true) return kill(entry);
+    entry.endsAs = "killed";
+    entry.lastExit = "power loss";
+    entry.lastWords = null;
+    setState(entry, "killed");
+  };
+
   const stop = async (entry: Entry): Promise<void> => {
+    if (isPoweredOff(entry)) return kill(entry);
     entry.restartTimer?.cancel();
     if (awaitsRestart(entry)) setState(entry, "stopped");
     if (entry.handle === undefined) return;
@@ -174,12 +191,13 @@ export function createSupervisor(deps: SupervisorDeps, config: SupervisorConfig)
   return {
     list: () => [...entries.values()].map(reportOf),
     report: (name) => reportOf(entryOf(name)),
-    isRunning: (name) => entryOf(name).handle !== undefined,
+    isRunning: (name) => entryOf(name).handle !== undefined && !isPoweredOff(entryOf(name)),
     resolve: (target) =>
       [...entries.values()].map(({ spec }) => spec)
         .filter((spec) => [spec.name, spec.zone, spec.region].includes(target)).map((spec) => spec.name),
     start: (name) => enqueue(name, launch),
     kill: (name) => kill(entryOf(name)),
+    powerOff: (name) => powerOff(entryOf(name)),
     pause: (name) => enqueue(name, pause),
     resume: (name) => enqueue(name, resume),
     stop: (name) => enqueue(name, stop),
@@ -201,12 +219,16 @@ export function createSupervisor(deps: SupervisorDeps, config: SupervisorConfig)
   };
 }
 
+function isPoweredOff({ state, handle }: Entry): boolean {
+  return state === "killed" && handle !== undefined;
+}
+
 function awaitsRestart({ state, spec }: Entry): boolean {
   return state === "exited" && spec.restart === "on-crash";
 }
 
 function reportOf(entry: Entry): ProcessReport {
   const { spec: { name, zone, kind }, state, since, starts, lastExit, lastWords, lastCrash } = entry;
-  const pid = entry.handle?.pid ?? null;
+  const pid = isPoweredOff(entry) ? null : entry.handle?.pid ?? null;
   return { name, zone, kind, pid, state, since, starts, lastExit, lastWords, ...(lastCrash && { lastCrash }) };
 }

@@ -275,3 +275,25 @@ test("a wipe deletes data only while a node is down, and starts the node unless 
   await new Promise((resolve) => setImmediate(resolve));
   assert.deepEqual(states(), ["running 2", "killed 1", "running 2"]);
 });
+
+for (const ending of ["/heal", "/start", "/restart", "/shutdown"]) {
+  test(`a process without power stays frozen until ${ending} kills it, and never runs again`, async () => {
+    const { agent, processes, post } = setUp();
+    await agent.startAll();
+    const signals = () => processes.signals.filter(({ name }) => name === "node-1").map(({ signal }) => signal);
+    for (let round = 0; round < 2; round++) await post("/faults", { kind: "kill", target: "node-1", silent: true });
+    await post("/resume", { target: "node-1" });
+    assert.deepEqual([agent.list()[0]?.state, agent.list()[0]?.pid, signals()], ["killed", null, ["SIGSTOP"]]);
+    await post(ending, ending === "/heal" ? {} : { target: "node-1" });
+    assert.deepEqual(signals(), ["SIGSTOP", "SIGKILL"]);
+    assert.deepEqual([agent.list()[0]?.state, agent.list()[0]?.starts], ending === "/shutdown" ? ["killed", 1] : ["running", 2]);
+  });
+}
+
+test("on a system that cannot pause, a power loss is a crash and is listed as one", async () => {
+  const { agent, processes, post } = setUp({ canPause: false });
+  await agent.startAll();
+  const { body } = await post("/faults", { kind: "kill", target: "node-1", silent: true });
+  assert.deepEqual((body as { faults: CurrentFault[] }).faults[0]?.fault, { kind: "kill", target: "node-1" });
+  assert.deepEqual(processes.signals, [{ name: "node-1", signal: "SIGKILL" }]);
+});

@@ -1,6 +1,7 @@
 // Assembles the router's view of the cluster: its copy of the cluster map, the health of the nodes, and the clients of
 // the control plane and of the partitions.
 import type { Lifecycle } from "@azimuth/aws-protocol/lifecycle.ts";
+import type { ActiveFaults } from "@azimuth/faults/active-faults.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { Member } from "@azimuth/foundation/members.ts";
 import { ClusterConnection } from "@azimuth/cluster/connection.ts";
@@ -8,16 +9,19 @@ import { createDispatcher } from "@azimuth/cluster/delivery/dispatch.ts";
 import { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
 import { createNodeNames, nodesKnownTo } from "@azimuth/cluster/map/node-names.ts";
 import { RelayingTransport } from "@azimuth/cluster/relay/relaying-transport.ts";
+import type { Avoidance } from "@azimuth/operator/router-choice.ts";
 import { createRequester } from "@azimuth/rpc/requests.ts";
 import type { Transport } from "@azimuth/rpc/transport.ts";
 import { NodeRanks } from "./node-ranks.ts";
 import { createReachability, type KnownNode, type ReachabilityDeps } from "./reachability.ts";
 import { RouterReadiness } from "./readiness.ts";
+import { SlowZone } from "./slow-zone.ts";
 import { createTableCatalog } from "@azimuth/cluster/client/table-catalog.ts";
 
 interface ClusterClientDeps extends Pick<ReachabilityDeps, "clock" | "random" | "expired"> {
   readonly log: Logger;
   readonly transport: Transport;
+  readonly faults?: ActiveFaults;
 }
 
 interface ClusterClientConfig {
@@ -39,12 +43,16 @@ export function connectToCluster(deps: ClusterClientDeps, config: ClusterClientC
     : new RelayingTransport(deps.transport, { clock, log, nodes: knownNodes });
   const transport = relays ?? deps.transport;
   const ranks = relays && new NodeRanks((name) => relays.suspect(name));
+  const slowZone = new SlowZone(clock, config.zone);
   const reachability = createReachability({
     clock, random: random.split("reachability"), expired,
     requester: createRequester({ transport, clock, random: random.split("requests") }),
     nodes: knownNodes,
     ranks,
-    pinged: () => readiness.observe(),
+    pinged() {
+      readiness.observe();
+      if (ranks !== undefined) slowZone.observe(Array.from(knownNodes(), (node) => ranks.pingedNode(node)));
+    },
   });
   const canServe = (): boolean => follower.map().credentials.length > 0 && reachability.reachesMajority();
   const readiness: RouterReadiness =
@@ -71,5 +79,9 @@ export function connectToCluster(deps: ClusterClientDeps, config: ClusterClientC
   ];
   const cluster = { follower, controlClient, refreshMap, syncMap, catalog, dispatcher, tableWaitMs };
   const reached = (): readonly string[] => reachability.responding().filter((name) => !isSilent(name));
-  return { cluster, canServe, reached, readiness, requester, transport, services };
+  const avoidance = (): Avoidance | undefined => {
+    if (deps.faults !== undefined && deps.faults.of("shift").length > 0) return "shifted";
+    return slowZone.isSlow ? "slow-zone" : undefined;
+  };
+  return { cluster, canServe, avoidance, reached, readiness, requester, transport, services };
 }

@@ -5,12 +5,15 @@
 // then slow from here. They get its rank too, so that the nearest replica is chosen after all.
 import { slowLinkMarginMs } from "@azimuth/cluster/relay/link-prober.ts";
 import { healthRanks } from "@azimuth/replication/health/health-rank.ts";
+import type { PingedNode } from "./slow-zone.ts";
 
 interface Pings {
   fastestMs: number;
   /** The number of pings since the last slow one. */
   sinceSlow: number;
   hasTimedOut: boolean;
+  /** The latest round trips; Infinity for a ping without a response. */
+  readonly roundTripsMs: number[];
 }
 
 /** The number of pings for which a slow one is remembered. Packet loss delays only some. */
@@ -30,6 +33,7 @@ export class NodeRanks {
     if (ping.rank === healthRanks.healthy) this.#rankByNode.delete(name);
     else this.#rankByNode.set(name, ping.rank);
     const pings = this.#pingsOf(name);
+    this.#noteRoundTrip(name, ping.roundTripMs);
     pings.hasTimedOut = false;
     pings.fastestMs = Math.min(pings.fastestMs, ping.roundTripMs);
     const isSlow = ping.roundTripMs > 2 * pings.fastestMs + slowLinkMarginMs;
@@ -39,7 +43,17 @@ export class NodeRanks {
 
   timedOut(name: string): void {
     this.#pingsOf(name).hasTimedOut = true;
+    this.#noteRoundTrip(name, Infinity);
     this.#suspectLink(name);
+  }
+
+  disconnected(name: string): void {
+    this.#noteRoundTrip(name, Infinity);
+  }
+
+  pingedNode({ name, zone }: { readonly name: string; readonly zone: string }): PingedNode {
+    const { roundTripsMs } = this.#pingsOf(name);
+    return { zone, rank: this.#rankByNode.get(name) ?? healthRanks.healthy, roundTripsMs };
   }
 
   rankOf(name: string): number {
@@ -59,8 +73,15 @@ export class NodeRanks {
     }
   }
 
+  #noteRoundTrip(name: string, ms: number): void {
+    const { roundTripsMs } = this.#pingsOf(name);
+    roundTripsMs.push(ms);
+    if (roundTripsMs.length > slowForPings) roundTripsMs.shift();
+  }
+
   #pingsOf(name: string): Pings {
-    const pings = this.#pingsByNode.get(name) ?? { fastestMs: Infinity, sinceSlow: Infinity, hasTimedOut: false };
+    const pings = this.#pingsByNode.get(name) ??
+      { fastestMs: Infinity, sinceSlow: Infinity, hasTimedOut: false, roundTripsMs: [] };
     this.#pingsByNode.set(name, pings);
     return pings;
   }

@@ -73,6 +73,7 @@ export function createReachability(deps: ReachabilityDeps): Reachability {
     const sentAt = clock.now();
     observed.request(name, { ...pingRequest, requestToken: empty, body: takeExpiredBody }, pingTimeoutMs, (result) => {
       if (result.kind === "timeout") deps.ranks?.timedOut(name);
+      if (result.kind === "disconnected") deps.ranks?.disconnected(name);
       if (result.kind !== "response" || result.status !== "ok" || result.body.length === 0) return;
       const { expired = [], ...health } = decodeBody<ExpiredReport & AnnouncedHealth>(result.body);
       for (const [table, items] of expired) deps.expired?.(table, items);

@@ -100,6 +100,7 @@ function start(
     rejectGet: args.rejectGet,
     forward: args.otherServices === undefined ? undefined : createForwarder(args.otherServices, clock, scope),
     isHealthy: () => router.isReady(), isStarting: () => startingFile !== undefined && existsSync(startingFile),
+    closesConnections: () => router.avoidance() !== undefined,
     unanswered(requestId) {
       router.recorder.unanswered(requestId);
       router.metrics.unanswered();
@@ -155,7 +156,8 @@ function createShutdown(router: RequestRouter, servers: readonly HttpServer[], e
 
 function adminRoutes(router: RequestRouter, metrics: PrometheusMetrics, status: () => unknown) {
   return {
-    "GET /health": () => ({ status: router.isReady() ? 200 : 503, json: { ready: router.isReady() } }),
+    "GET /health": () =>
+      ({ status: router.isReady() ? 200 : 503, json: { ready: router.isReady(), state: router.state() } }),
     "GET /readiness": () => readinessResponse(router.readiness()),
     "GET /status": () => ({ status: 200, json: status() }),
     "GET /capacity": () => ({ status: 200, json: { tables: router.usage(), keys: router.recorder.hotKeys() } }),
@@ -190,7 +192,7 @@ function routerStatus(router: RequestRouter, { config, endpoint }: RouterArgumen
   const { name, zone, region } = config;
   return {
     name, zone, region, endpoint, clusterId, revision, nodes, tables, partitions, control,
-    ready: router.isReady(), reached: router.reached(),
+    ready: router.isReady(), reached: router.reached(), avoidance: router.avoidance(),
     ...(config.authentication && { signatureTimes: [now - clockSkewMs, now + clockSkewMs] }),
   };
 }

@@ -22,6 +22,7 @@ import type { ReadMode } from "@azimuth/operator/read-mode.ts";
 import type { Readiness } from "@azimuth/operator/hosting/readiness.ts";
 import type { TableOrIndexUsage } from "@azimuth/operator/capacity-report.ts";
 import type { RecordDetail } from "@azimuth/operator/request-record.ts";
+import type { Avoidance, RouterState } from "@azimuth/operator/router-choice.ts";
 import type { RegionLinks } from "@azimuth/regions/region-links.ts";
 import type { Transport } from "@azimuth/rpc/transport.ts";
 import type { SpanRecorder } from "@azimuth/tracing/recording/span-recorder.ts";
@@ -125,6 +126,10 @@ export interface RequestRouter {
   isReady(): boolean;
   /** Returns whether a load balancer should send requests here (readiness.ts). */
   readiness(): Readiness;
+  /** Returns why clients should use another router if there is one. It is cheap enough for every request. */
+  avoidance(): Avoidance | undefined;
+  /** Returns the state by which load balancers choose among routers. */
+  state(): RouterState;
   handle(request: RouterRequest): Promise<HttpResponse>;
   /** Handles a request to another AWS service. Returns undefined if no service recognises it. */
   handleOther(request: ServiceRequest): Promise<HttpResponse> | undefined;
@@ -150,8 +155,8 @@ export function createRequestRouter(deps: RequestRouterDeps, config: RequestRout
   const { random, log, faults } = deps;
   const clock = createAwakeClock(deps.clock);
   const { deadlineMs = defaultDeadlineMs, region, accountId } = config;
-  const { cluster, canServe, reached, readiness, requester, transport, services: ofConnection } = connectToCluster(
-    { ...deps, clock, expired: (table, items) => meter.expired(table, items) }, config);
+  const { cluster, canServe, avoidance, reached, readiness, requester, transport, services: ofConnection } =
+    connectToCluster({ ...deps, clock, expired: (table, items) => meter.expired(table, items) }, config);
   const { follower, controlClient, syncMap, catalog, dispatcher, tableWaitMs } = cluster;
   const series = new MinuteSeries(clock);
   const meter = new RequestMeter(series, follower);
@@ -210,7 +215,7 @@ export function createRequestRouter(deps: RequestRouterDeps, config: RequestRout
     isRestPath: (path) => restPaths.some((prefix) => path.startsWith(prefix)),
     usage: () => admission.usage(),
     map: () => follower.map(),
-    isReady: canServe,
+    isReady: canServe, avoidance, state: () => (canServe() ? avoidance() ?? "healthy" : "unhealthy"),
     readiness: () => readiness.current(),
     start: () => startAll(services),
     stop: (done) => stopAll(services, () => transport.close(() => (deps.spans ? deps.spans.stop(done) : done()))),

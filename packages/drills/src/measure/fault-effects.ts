@@ -30,7 +30,7 @@ export function countTouched(fault: LoggedFault, evidence: EffectEvidence): numb
     const isAffected = (request: RequestRecord): boolean => request.ended >= began && request.began <= until;
     return spec.kind === "command" ? evidence.requests.filter(isAffected).length : 0;
   }
-  if (instances.length > 0 && namesProgram(spec.target, instances)) return 0;
+  if (instances.length > 0 && (spec.kind === "shift" || namesProgram(spec.target, instances))) return 0;
   const stopsRouter = /^(kill|stop|restart|pause)$/.test(spec.kind) &&
     processes.some((name) => /(^|\/)router/.test(name));
   const from = stopsRouter ? began - beforeFaultMs : began;

@@ -234,7 +234,7 @@ export function describeStepFault(fault: StepFault): string {
   if (!isServiceFault(fault)) return describeFault(fault);
   const { kind, target } = fault;
   return {
-    shift: `traffic is shifted away from ${target}`, terminate: `${target} is terminated`,
+    terminate: `${target} is terminated`,
     disconnect: `${target} resets its connections`, refuse: `${target} refuses connections`,
     reboot: `${target} is down for a restart`,
   }[kind];

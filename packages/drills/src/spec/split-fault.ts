@@ -25,7 +25,9 @@ export function byCaller(fault: InstanceFault, placements: readonly Placement[])
 
 export function splitFault(fault: InstanceFault, placements: readonly Placement[]): SplitFault {
   const named = instancesIn(placements, fault.target);
-  const isOnlyOfInstances = isServiceFault(fault) || namesProgram(fault.target, named.map(({ name }) => name));
+  const shiftsService = fault.kind === "shift" && placements.length > 0 && !/(^|\/)router-\d+$/.test(fault.target);
+  const isOnlyOfInstances =
+    isServiceFault(fault) || shiftsService || namesProgram(fault.target, named.map(({ name }) => name));
   if (isOnlyOfInstances && named.length === 0) {
     const names = placements.flatMap(({ name, zone }) => (isInstanceName(fault.target) ? name : zone));
     const known = [...new Set(names)].join(", ");

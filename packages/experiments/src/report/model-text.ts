@@ -22,7 +22,8 @@ export function modelledLines({ points }: Results): readonly string[] {
       `replicated write, which has priority. It stores snapshots at ${setting("restoreRate", rate)}, and sends ` +
       `them at up to ${setting("snapshotRate", rate)}.`,
     `The table has ${setting("tableSize", size)} of declared data, which only lengthens its snapshots.`,
-    "A load balancer sends each attempt to a random healthy router, and checks their health once a second.",
+    "A load balancer sends each attempt to a random healthy router, and checks their health once a second. It " +
+      "avoids a router that is shifted or that reports a slow zone.",
     "Clients, routers, reads from the disk and the start of a process take no time. There are no compactions, " +
       "garbage collections or scrubs.",
   ];

@@ -1,16 +1,25 @@
-// The endpoint of a simulated cluster: a load balancer that sends each attempt to a random healthy router, or to any
-// running one if none is healthy. It checks their health once a second, and adds no latency.
+// The endpoint of a simulated cluster: a load balancer that sends each attempt to a random router among those in the
+// best state (packages/operator, router-choice.ts). It checks their health once a second, and adds no latency. It skips
+// a crashed router at once, which refuses connections, but learns of one without power only from a health check.
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { FetchJson, FetchResult } from "@azimuth/operator/http.ts";
+import { preferredRouters, type RouterState } from "@azimuth/operator/router-choice.ts";
 import type { World } from "@azimuth/simulation/world/world.ts";
 
 const healthCheckPeriodMs = 1_000;
 
+interface Attempt {
+  readonly router: string;
+  reset(): void;
+}
+
 export class LoadBalancer {
   readonly #world: World;
   readonly #random: Random;
-  readonly #attempts = new Set<{ readonly router: string; reset(): void }>();
-  #healthy: ReadonlySet<string> = new Set();
+  readonly #attempts = new Set<Attempt>();
+  /** The attempts at routers without power, which the next health check resets. */
+  readonly #unanswered = new Set<Attempt>();
+  readonly #stateByRouter = new Map<string, RouterState>();
 
   constructor(world: World, random: Random) {
     this.#world = world;
@@ -32,6 +41,7 @@ export class LoadBalancer {
     const timer = world.wake(timeoutMs, () => end({ kind: "unreachable", reason: "timeout" }));
     const attempt = { router, reset: () => end({ kind: "unreachable", reason: "connection reset" }) };
     this.#attempts.add(attempt);
+    if (!world.isUp(router)) return void this.#unanswered.add(attempt);
     const operation = headers["x-amz-target"]?.split(".").at(-1) ?? "";
     world.request(router, operation, body, headers, undefined, client)
       .then(({ status, body: text }) => end({ kind: "reply", status, body: JSON.parse(text) })).catch(attempt.reset);
@@ -39,19 +49,26 @@ export class LoadBalancer {
 
   /** Resets the connections to the routers that have crashed. */
   noteCrashes(): void {
-    for (const attempt of this.#attempts) if (!this.#world.isUp(attempt.router)) attempt.reset();
+    for (const attempt of this.#attempts) {
+      if (this.#world.network.isPoweredOff(attempt.router)) this.#unanswered.add(attempt);
+      else if (!this.#world.isUp(attempt.router)) attempt.reset();
+    }
   }
 
   #chooseRouter(): string | undefined {
-    const running = [...this.#world.routers.keys()].filter((name) => this.#world.isUp(name));
-    const healthy = running.filter((name) => this.#healthy.has(name));
-    return running.length === 0 ? undefined : this.#random.pick(healthy.length > 0 ? healthy : running);
+    const world = this.#world;
+    const stateOf = (name: string): RouterState => this.#stateByRouter.get(name) ?? "unhealthy";
+    const candidates = [...world.routers.keys()]
+      .filter((name) => world.isUp(name) || (world.network.isPoweredOff(name) && stateOf(name) !== "unhealthy"));
+    return candidates.length === 0 ? undefined : this.#random.pick(preferredRouters(candidates, stateOf));
   }
 
   #checkHealth(): void {
-    const healthy = [...this.#world.routers.values()]
-      .filter(({ life }) => life !== undefined && !life.clock.isPaused && life.router.isReady());
-    this.#healthy = new Set(healthy.map(({ name }) => name));
+    for (const { name, life } of this.#world.routers.values()) {
+      this.#stateByRouter.set(name, life === undefined || life.clock.isPaused ? "unhealthy" : life.router.state());
+    }
+    for (const attempt of this.#unanswered) attempt.reset();
+    this.#unanswered.clear();
     this.#world.wake(healthCheckPeriodMs, () => this.#checkHealth());
   }
 }

@@ -72,7 +72,7 @@ export class StepRunner {
       this.problems.push(`The step "${span.description}" found no link to affect.`);
     }
     if (fault.kind === "wipe" || fault.kind === "corrupt") for (const name of names) this.damagedNodes.add(name);
-    const affectsNodes = !isRequestFault(fault);
+    const affectsNodes = !isRequestFault(fault) && fault.kind !== "shift";
     if (affectsNodes) this.#watch.noteAffected(names);
     this.#waiting.add(span);
     const inject = (): void => {

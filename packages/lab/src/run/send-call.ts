@@ -16,10 +16,12 @@ export interface CallResult {
 
 const timeoutMs = 8000;
 
-/** Returns the zone's own router if it is running, or else another, as a load balancer would. */
+/** Returns the zone's own router if it is running and not shifted, or else another, as a load balancer would. */
 export function routerFor(world: World, zone: string): string | undefined {
   const running = [...world.routers.values()].filter(({ life }) => life !== undefined);
-  return (running.find((router) => router.zone === zone) ?? running[0])?.name;
+  const unshifted = running.filter(({ life }) => life?.router.avoidance() !== "shifted");
+  const candidates = unshifted.length > 0 ? unshifted : running;
+  return (candidates.find((router) => router.zone === zone) ?? candidates[0])?.name;
 }
 
 /** Sends the request. `id` is the trace id of the messages that it causes. */

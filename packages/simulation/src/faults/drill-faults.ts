@@ -27,9 +27,6 @@ interface Selection {
 }
 
 const restartMs = 300;
-/** The retransmission parameters, the same as in the real transport (rpc, faulty-network.ts). */
-const firstRetransmitMs = 200;
-const retransmitsMax = 4;
 
 export class DrillFaults {
   readonly #world: World;
@@ -92,8 +89,10 @@ export class DrillFaults {
   #begin(fault: Fault, name: string, selection: Selection, period: FaultPeriod): Undo {
     const world = this.#world;
     switch (fault.kind) {
-      case "kill": case "stop": case "restart":
-        return this.#holds.hold(`${name} down`, () => this.#setPower(name, "off"), () => this.#setPower(name, "on"));
+      case "kill":
+        return fault.silent === true ? this.#powerOff(name) : this.#holdDown(name);
+      case "stop": case "restart":
+        return this.#holdDown(name);
       case "wipe": case "corrupt":
         return this.#damage(fault, name);
       case "pause":
@@ -134,11 +133,21 @@ export class DrillFaults {
     return start;
   }
 
-  #setPower(name: string, to: "on" | "off"): void {
+  #powerOff(name: string): Undo {
+    const { network } = this.#world;
+    const powerOn = this.#holds.hold(`${name} off`, () => network.powerOff(name), () => network.powerOn(name));
+    const start = this.#holdDown(name);
+    return () => {
+      powerOn();
+      start();
+    };
+  }
+
+  #holdDown(name: string): Undo {
     const world = this.#world;
-    if (world.nodes.has(name)) return to === "on" ? world.startNode(name) : world.crashNode(name);
-    if (to === "on") world.startRouter(name);
-    else world.crashRouter(name);
+    return world.nodes.has(name)
+      ? this.#holds.hold(`${name} down`, () => world.crashNode(name), () => world.startNode(name))
+      : this.#holds.hold(`${name} down`, () => world.crashRouter(name), () => world.startRouter(name));
   }
 
   #degradeLink(fault: NetworkFault, name: string, peer: string, period: FaultPeriod): readonly Undo[] {
@@ -146,22 +155,21 @@ export class DrillFaults {
     const isOneWay = fault.kind === "cut" && fault.oneWay === true;
     const directions = isOneWay ? [[name, peer]] as const : [[name, peer], [peer, name]] as const;
     return directions.map(([from, to]) => {
-      if (fault.kind !== "cut") return network.slow(from, to, () => this.#extraMs(fault, period));
+      if (fault.kind === "loss") return network.losePackets(from, to, () => this.#isLost(fault, period));
+      if (fault.kind === "delay") return network.slow(from, to, () => this.#extraMs(fault, period));
       return this.#holds.hold(`${from} → ${to} cut`, () => network.cut(from, to), () => network.heal(from, to));
     });
   }
 
   /** Returns the extra delay of one message. */
-  #extraMs(full: Exclude<NetworkFault, { readonly kind: "cut" }>, period: FaultPeriod): number {
-    const { fault } = atTime<"delay" | "loss">({ id: "", fault: full, restMs: null, ...period }, this.#world.wallNow());
-    if (fault.kind === "delay") {
-      return Math.max(0, fault.ms + (2 * this.#random.next() - 1) * (fault.jitterMs ?? 0));
-    }
-    let waitMs = 0;
-    for (let retransmits = 0; retransmits < retransmitsMax && this.#random.chance(fault.percent / 100); retransmits++) {
-      waitMs += firstRetransmitMs * 2 ** retransmits;
-    }
-    return waitMs;
+  #extraMs(full: DeliveredFault<"delay">["fault"], period: FaultPeriod): number {
+    const { fault } = atTime<"delay">({ id: "", fault: full, restMs: null, ...period }, this.#world.wallNow());
+    return Math.max(0, fault.ms + (2 * this.#random.next() - 1) * (fault.jitterMs ?? 0));
+  }
+
+  #isLost(full: DeliveredFault<"loss">["fault"], period: FaultPeriod): boolean {
+    const { fault } = atTime<"loss">({ id: "", fault: full, restMs: null, ...period }, this.#world.wallNow());
+    return this.#random.chance(fault.percent / 100);
   }
 
   /** Delivers a fault to one process, which injects it itself. */

@@ -266,7 +266,7 @@ export class Region {
     clock.run(() => router.start());
   }
 
-  /** Simulates a power loss: the process ends immediately, and unsynced writes may be lost. */
+  /** Simulates a crash: the process ends immediately, and unsynced writes may be lost. */
   crashNode(name: string): void {
     const machine = this.#node(name);
     if (machine.life === undefined) return;

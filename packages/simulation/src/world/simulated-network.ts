@@ -3,9 +3,11 @@
 //
 // One connection joins two processes; either may have opened it. Each direction is a queue with its own delay. A
 // direction may be clogged until some time, or cut (messages are dropped, and the connection breaks when keep-alive
-// notices). A dead process resets its connections immediately. Messages between nodes may also be lost or duplicated
-// without a reset, which is harsher than TCP; requests may be lost, but never duplicated.
+// notices). A dead process resets its connections immediately, unless its machine has no power. Lost packets are
+// retransmitted (packages/faults, lossy-stream.ts). Messages between nodes may also be lost or duplicated without a
+// reset, which is harsher than TCP; requests may be lost, but never duplicated.
 import { controlGroup } from "@azimuth/cluster/map/cluster-map.ts";
+import { LossyStream } from "@azimuth/faults/lossy-stream.ts";
 import { assert } from "@azimuth/foundation/assert.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
@@ -64,6 +66,8 @@ interface Connection {
   open: boolean;
   /** The last delivery time to each end. Delivery times never decrease within a direction. */
   readonly lastDeliveryAt: [number, number];
+  /** The stream towards each end, from the first packet loss on. */
+  readonly streams: [LossyStream?, LossyStream?];
 }
 
 interface Direction {
@@ -75,6 +79,8 @@ interface Direction {
   held: (() => void)[];
   /** The sources of extra delay for each message. */
   readonly extraMs: Set<() => number>;
+  /** The sources of packet loss. Each decides whether it drops a packet. */
+  readonly losses: Set<() => boolean>;
 }
 
 /**
@@ -106,6 +112,7 @@ export class SimulatedNetwork {
   readonly #dialling = new Map<string, { from: Address; message: WireMessage; to: Address }[]>();
   /** The directions, by sender and receiver. The maps are nested to avoid building a key for every message. */
   readonly #directions = new Map<Address, Map<Address, Direction>>();
+  readonly #poweredOff = new Set<Address>();
   conditions: NetworkConditions = calmNetwork;
   /** Whether messages between the control plane's replicas are dropped. All others are delivered. */
   silencesControlPlane = false;
@@ -128,6 +135,7 @@ export class SimulatedNetwork {
       self: name,
       start: (handlers) => {
         assert(endpoint === undefined, "a transport starts once");
+        this.powerOn(name);
         endpoint = { name, clock, handlers };
         this.#endpoints.set(name, endpoint);
       },
@@ -143,13 +151,33 @@ export class SimulatedNetwork {
     };
   }
 
-  /** Removes a process and resets its connections. */
+  /** Removes a process and resets its connections, if its machine has power. */
   detach(name: Address): void {
     this.#endpoints.delete(name);
     this.costs?.reset(name);
-    for (const connection of [...this.#connections.values()]) {
-      if (connection.ends.some((end) => end.name === name)) this.#break(connection, name);
+    if (this.#poweredOff.has(name)) return;
+    for (const connection of this.#connectionsOf(name)) this.#break(connection, name);
+  }
+
+  /** Silences a machine before its process ends. Its peers keep their connections until keep-alive notices. */
+  powerOff(name: Address): void {
+    this.#poweredOff.add(name);
+    for (const connection of this.#connectionsOf(name)) {
+      for (const stream of connection.streams) stream?.close();
+      this.#time.after(keepAliveMs, () => {
+        if (connection.open) this.#break(connection, name);
+      });
     }
+  }
+
+  /** Ends the silence of a machine, which resets the connections that it no longer knows. */
+  powerOn(name: Address): void {
+    if (!this.#poweredOff.delete(name)) return;
+    for (const connection of this.#connectionsOf(name)) this.#break(connection, name);
+  }
+
+  isPoweredOff(name: Address): boolean {
+    return this.#poweredOff.has(name);
   }
 
   /** Breaks one connection, as a lost route or a restarted middlebox does. */
@@ -170,6 +198,13 @@ export class SimulatedNetwork {
     const direction = this.#direction(from, to);
     direction.extraMs.add(extraMs);
     return () => void direction.extraMs.delete(extraMs);
+  }
+
+  /** Drops each packet in one direction for which `isLost()` holds, until the returned function is called. */
+  losePackets(from: Address, to: Address, isLost: () => boolean): () => void {
+    const { losses } = this.#direction(from, to);
+    losses.add(isLost);
+    return () => void losses.delete(isLost);
   }
 
   unclog(from: Address, to: Address): void {
@@ -201,6 +236,7 @@ export class SimulatedNetwork {
     for (const direction of directions) {
       Object.assign(direction, { clogUntil: 0, cut: false, held: [] });
       direction.extraMs.clear();
+      direction.losses.clear();
     }
     for (const deliver of held) deliver();
     this.conditions = calmNetwork;
@@ -236,7 +272,8 @@ export class SimulatedNetwork {
   #dial(from: Endpoint, to: Address, pair: string, first: WireMessage): void {
     this.#dialling.set(pair, [{ from: from.name, message: first, to }]);
     const isCut = this.#direction(from.name, to).cut || this.#direction(to, from.name).cut;
-    const delay = isCut ? connectTimeoutMs : this.#delay(from.name, to) + this.#delay(to, from.name);
+    const isSilent = isCut || this.#poweredOff.has(to);
+    const delay = isSilent ? connectTimeoutMs : this.#delay(from.name, to) + this.#delay(to, from.name);
     this.#time.after(delay, () => {
       const waiting = this.#dialling.get(pair) ?? [];
       this.#dialling.delete(pair);
@@ -249,7 +286,7 @@ export class SimulatedNetwork {
         if (local !== undefined) local.clock.run(() => local.handlers.peerDown(to));
         return;
       }
-      const connection: Connection = { ends: [local, remote], open: true, lastDeliveryAt: [0, 0] };
+      const connection: Connection = { ends: [local, remote], open: true, lastDeliveryAt: [0, 0], streams: [] };
       this.#connections.set(pair, connection);
       local.clock.run(() => local.handlers.peerUp(to));
       remote.clock.run(() => remote.handlers.peerUp(from.name));
@@ -263,7 +300,8 @@ export class SimulatedNetwork {
     const message = this.silencesControlPlane ? withoutControlPlane(sent) : sent;
     const { lossProbability, responseLossProbability, duplicateProbability } = this.conditions;
     const loss = message?.kind === "response" ? Math.max(lossProbability, responseLossProbability) : lossProbability;
-    if (message === undefined || direction.cut || (loss > 0 && this.#random.chance(loss))) {
+    const isSilent = direction.cut || this.#poweredOff.has(to);
+    if (message === undefined || isSilent || (loss > 0 && this.#random.chance(loss))) {
       this.dropped++;
       this.watch?.(connection.ends[connection.ends[0].name === to ? 1 : 0].name, to, sent, undefined);
       return;
@@ -286,7 +324,25 @@ export class SimulatedNetwork {
     else direction.held.push(() => this.#transmit(connection, to, message, direction));
   }
 
-  #transmit(connection: Connection, to: Address, message: WireMessage, { extraMs }: Direction): void {
+  #transmit(connection: Connection, to: Address, message: WireMessage, direction: Direction): void {
+    const toward = connection.ends[0].name === to ? 0 : 1;
+    if (direction.losses.size > 0) connection.streams[toward] ??= this.#newStream(connection, direction);
+    const stream = connection.streams[toward];
+    if (stream === undefined || !connection.open) this.#propagate(connection, to, message, direction);
+    else stream.send(() => this.#propagate(connection, to, message, direction));
+  }
+
+  #newStream(connection: Connection, { losses, extraMs }: Direction): LossyStream {
+    const [one, other] = connection.ends;
+    return new LossyStream({
+      clock: this.#time,
+      isLost: () => [...losses].some((isLost) => isLost()),
+      roundTripMs: () => 2 * [...extraMs].reduce((sum, extra) => sum + extra(), this.#delay(one.name, other.name)),
+      broken: () => this.#break(connection, undefined),
+    });
+  }
+
+  #propagate(connection: Connection, to: Address, message: WireMessage, { extraMs }: Direction): void {
     const toward = connection.ends[0].name === to ? 0 : 1;
     const receiver = connection.ends[toward];
     const sender = connection.ends[1 - toward] as Endpoint;
@@ -319,6 +375,7 @@ export class SimulatedNetwork {
   #break(connection: Connection, gone: Address | undefined): void {
     const [one, other] = connection.ends;
     connection.open = false;
+    for (const stream of connection.streams) stream?.close();
     this.#connections.delete(this.#direction(one.name, other.name).pair);
     const notify = (end: Endpoint, peer: Endpoint): void => {
       if (end.name === gone) return;
@@ -335,6 +392,10 @@ export class SimulatedNetwork {
     return delayMinMs - Math.log(1 - this.#random.next()) * (isSlow ? slowMeanMs : delayMeanMs);
   }
 
+  #connectionsOf(name: Address): readonly Connection[] {
+    return [...this.#connections.values()].filter(({ ends }) => ends.some((end) => end.name === name));
+  }
+
   #connectionBetween(one: Address, other: Address): Connection | undefined {
     return this.#connections.get(this.#direction(one, other).pair);
   }
@@ -345,7 +406,7 @@ export class SimulatedNetwork {
     let direction = byReceiver.get(to);
     if (direction === undefined) {
       const pair = from < to ? `${from}|${to}` : `${to}|${from}`;
-      direction = { pair, clogUntil: 0, cut: false, held: [], extraMs: new Set() };
+      direction = { pair, clogUntil: 0, cut: false, held: [], extraMs: new Set(), losses: new Set() };
       byReceiver.set(to, direction);
     }
     return direction;

@@ -6,11 +6,10 @@ import type { LinkCondition } from "../network/link.ts";
 import { instancesIn, namesProgram, type Placement } from "./placement.ts";
 
 /**
- * A fault that only a service has. With "shift" the load balancer sends no new requests to the target, as in a zonal
- * shift. With "terminate" the target is asked to exit while it is still in rotation, and is then replaced. With
- * "disconnect" a TCP dependency resets its open connections and all new ones, but keeps running. With "refuse" its
- * port is closed too, and an HTTP service has no instance in rotation. With "reboot" a TCP dependency is killed, and
- * refuses connections until its next process is ready.
+ * A fault that only a service has. With "terminate" the target is asked to exit while it is still in rotation, and is
+ * then replaced. With "disconnect" a TCP dependency resets its open connections and all new ones, but keeps running.
+ * With "refuse" its port is closed too, and an HTTP service has no instance in rotation. With "reboot" a TCP dependency
+ * is killed, and refuses connections until its next process is ready.
  */
 export interface ServiceFault {
   readonly kind: (typeof serviceFaultKinds)[number];
@@ -20,7 +19,7 @@ export interface ServiceFault {
 
 export type InstanceFault = FaultSpec | ServiceFault;
 
-export const serviceFaultKinds = ["shift", "terminate", "disconnect", "refuse", "reboot"] as const;
+export const serviceFaultKinds = ["terminate", "disconnect", "refuse", "reboot"] as const;
 
 export function isServiceFaultKind(kind: unknown): kind is ServiceFault["kind"] {
   return serviceFaultKinds.some((each) => each === kind);
@@ -49,7 +48,7 @@ export type Peer =
 
 /** The kinds of fault that act on an instance. The others concern only the database. */
 export const instanceFaultKinds: readonly string[] =
-  ["kill", "wipe", "stop", "restart", "pause", "cut", "delay", "loss", ...serviceFaultKinds];
+  ["kill", "wipe", "stop", "restart", "pause", "cut", "delay", "loss", "shift", ...serviceFaultKinds];
 
 export const killKinds: readonly string[] = ["kill", "wipe"];
 const refusalKinds: readonly string[] = ["refuse", "reboot"];

@@ -12,10 +12,10 @@ import { RelayingTransport } from "@azimuth/cluster/relay/relaying-transport.ts"
 import type { Avoidance } from "@azimuth/operator/router-choice.ts";
 import { createRequester } from "@azimuth/rpc/requests.ts";
 import type { Transport } from "@azimuth/rpc/transport.ts";
-import { NodeRanks } from "./node-ranks.ts";
+import { NodeRanks } from "./gray-failures/node-ranks.ts";
 import { createReachability, type KnownNode, type ReachabilityDeps } from "./reachability.ts";
 import { RouterReadiness } from "./readiness.ts";
-import { SlowZone } from "./slow-zone.ts";
+import { SlowZone } from "./gray-failures/slow-zone.ts";
 import { createTableCatalog } from "@azimuth/cluster/client/table-catalog.ts";
 
 interface ClusterClientDeps extends Pick<ReachabilityDeps, "clock" | "random" | "expired"> {

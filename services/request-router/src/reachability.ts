@@ -10,7 +10,7 @@ import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import { decodeBody } from "@azimuth/rpc/body-codec.ts";
 import type { Requester } from "@azimuth/rpc/requests.ts";
-import type { NodeRanks } from "./node-ranks.ts";
+import type { NodeRanks } from "./gray-failures/node-ranks.ts";
 
 export interface KnownNode {
   readonly name: string;

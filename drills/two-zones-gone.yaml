@@ -3,8 +3,8 @@ description: Two of three zones lose power, so there is no quorum. Nothing can b
 load: { counter: 10 }
 steady: 5s
 steps:
-  - { at: 0s, fault: kill, target: az-1, for: 10s }
-  - { at: 0s, fault: kill, target: az-2, for: 10s }
+  - { at: 0s, fault: kill, target: az-1, silent: true, for: 10s }
+  - { at: 0s, fault: kill, target: az-2, silent: true, for: 10s }
 recovery: 15s
 assertions:
   - recovery: 10s

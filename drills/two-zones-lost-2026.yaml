@@ -14,7 +14,8 @@ minTimeScale: 0.5
 steady: 5s
 steps:
   # 1 March, 04:30 the first zone loses power; by 2 March, 00:52 the second is impaired.
-  - { at: 0s, fault: wipe, target: az-2, for: 45s }
+  - { at: 0s, fault: kill, target: az-2, silent: true, for: 45s }
+  - { at: 5s, fault: wipe, target: az-2, for: 40s }
   - { at: 20s, fault: kill, target: az-3, for: 25s }
 recovery: 15s
 assertions:

@@ -1,9 +1,9 @@
 name: zone-loses-power
-description: One of three zones loses power. Reads and writes resume after a failover of about 0.1 s.
+description: One of three zones loses power. Reads and writes resume after a failover of about 0.6 s.
 load: { shop: 20 }
 steady: 5s
 steps:
-  - { at: 0s, fault: kill, target: az-2, for: 10s }
+  - { at: 0s, fault: kill, target: az-2, silent: true, for: 10s }
 recovery: 10s
 assertions:
   - errors: 0%

@@ -4,7 +4,7 @@ cluster: { nodesPerZone: 3, partitions: 12 }
 load: { kv: 40, timeout: 1s, retries: 0 }
 steady: 1s
 steps:
-  - { fault: kill, target: az-1, for: 5s }
+  - { fault: kill, target: az-1, silent: true, for: 5s }
 recovery: 0s
 vary:
   cluster.zones: [2, 3, 5]

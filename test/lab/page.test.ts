@@ -99,7 +99,7 @@ test("a leader dies during a write, another node five seconds earlier, and the l
 
   await visitor.press("−5 s");
   assert.ok(await visitor.seconds() < killedAt);
-  assert.doesNotMatch(await visitor.read("Cluster"), /no power/);
+  assert.doesNotMatch(await visitor.read("Cluster"), /crashed/);
   const other = leader === "node-1" ? "node-2" : "node-1";
   await visitor.press(other, `Kill ${other}`, "Send request");
   await visitor.playTo(killedAt + 1);

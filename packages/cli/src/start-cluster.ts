@@ -270,7 +270,7 @@ export interface Cluster extends DataMethods, RequestFaultMethods {
   /** The directory that holds the cluster's data and logs. */
   readonly directory: string;
   /**
-   * Kills the target, as a power loss would. A target is a zone (az-1 to az-3), a node (node-1), a router (router-1),
+   * Kills the target, as a crash would. A target is a zone (az-1 to az-3), a node (node-1), a router (router-1),
    * the node that leads a table ("leader of Orders"), a region (us-west-2), or a part of one (us-west-2/az-1).
    */
   kill(target: string): Promise<void>;

@@ -34,8 +34,10 @@ for (const file of readdirSync(legacyFolder)) {
     if (old.name === "my-drill") return;
     const current = parse(readFileSync(join(builtInFolder, `${builtInDrillAliases.get(old.name) ?? old.name}.yaml`), "utf8"));
     const { serviceAssertions: _withService, ...withoutService } = current;
-    assert.deepEqual(old, { ...withoutService, steps: current.steps.filter((step) => !step.needsInstances),
-      name: old.name, description: old.description });
+    // The kills of the built-in drills have become silent, whereas those of an old file remain crashes.
+    const steps = current.steps.filter((step) => !step.needsInstances)
+      .map((step) => ({ ...step, fault: Object.fromEntries(Object.entries(step.fault).filter(([name]) => name !== "silent")) }));
+    assert.deepEqual(old, { ...withoutService, steps, name: old.name, description: old.description });
   });
 }
 

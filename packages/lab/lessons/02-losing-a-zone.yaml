@@ -17,13 +17,13 @@ steps:
   - ask: Now $A.zone will lose power, and with it the leader. At the same time Bob adds 1 to the cart. What happens to his request?
     highlight: [$A.zone]
     speed: 0.03
-  - fault: { kind: kill, target: $A.zone }
+  - fault: { kind: kill, target: $A.zone, silent: true }
   - { send: add 1 to cart, by: Bob, in: $B.zone }
   - wait: 10
   - expect: there is no leader
-  - say: There is no leader, so Bob waits while his router looks for one. The followers have seen their connections break, so they need not wait for a whole timeout. They shorten their timers, and take turns to ask whether they could win.
+  - say: There is no leader, so Bob waits. A machine without power sends nothing, so nobody knows yet that $A is gone. Its heartbeats have stopped, and the followers' timers keep running. When one runs out, after half a second or more, that follower asks whether it could win.
     highlight: [timers, call of Bob]
-    speed: 0.01
+    speed: 0.1
   - until: a candidate asks for votes
   - say: One follower has heard that it could win, and has become a **candidate**. It has begun a new term and voted for itself. With one more vote it has two of three.
     highlight: [$B, $C, terms]
@@ -38,9 +38,9 @@ steps:
   - expect: Bob waits
   - say: $leader has two of three votes, its own included, and leads in a new term. It first adds an entry without data, "new leader". Once that is committed, so is everything before it.
     highlight: [log of $leader]
-    speed: 0.03
+    speed: 0.1
   - until: Bob gets 2
-  - say: The router has found the new leader, and Bob gets 2. So Ann's 1 has survived. $A has missed all this. Now its power comes back.
+  - say: The router has given up on $A and found the new leader, and Bob gets 2. So Ann's 1 has survived. $A has missed all this. Now its power comes back.
     answers: true
     highlight: [call of Bob, log of $A]
     speed: 0.3

@@ -8,8 +8,8 @@ steps:
   - until: the replicas agree
   - say: Ann has written cart = 1, and the replicas in all three zones hold it. Now $B.zone and $C.zone will both lose power.
     highlight: [$B.zone, $C.zone]
-  - fault: { kind: kill, target: $B.zone }
-  - fault: { kind: kill, target: $C.zone }
+  - fault: { kind: kill, target: $B.zone, silent: true }
+  - fault: { kind: kill, target: $C.zone, silent: true }
   - ask: Only the leader, $A, is left. Ann writes cart = 2. Will she be told that it succeeded?
     highlight: [$A]
     speed: 0.01

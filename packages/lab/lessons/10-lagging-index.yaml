@@ -18,7 +18,7 @@ steps:
   - say: Bob gets 0 items, because the index is still empty. Ann's entry stored the hat and put a change for the index into a **queue**, a waiting list that you see beside the logs. $A has not delivered it yet. And now $A loses power.
     answers: true
     highlight: [call of Bob, index, log of $A]
-  - fault: { kind: kill, target: $A }
+  - fault: { kind: kill, target: $A, silent: true }
   - until: $A has a successor
   - until: $leader has changes for the index
   - until: the index has caught up

@@ -12,7 +12,7 @@ steps:
   - ask: Each zone has two complete copies of the data. Now az-1 will lose power, and Bob writes in az-2. What happens to his write?
     highlight: [az-1]
     speed: 0.3
-  - fault: { kind: kill, target: az-1 }
+  - fault: { kind: kill, target: az-1, silent: true }
   - wait: 900
   - { send: put cart = 2, by: Bob, in: az-2 }
   - until: Bob fails

@@ -12,7 +12,7 @@ steps:
   - say: This is figure 8 of the Raft paper, with three nodes instead of five. node-1 leads term 1, and has saved Ann's write as entry 2. The network has failed, so no other node has that entry. Now node-1 loses power, and node-2 restarts.
     highlight: [entry cart = 1]
     speed: 0.3
-  - fault: { kind: kill, target: node-1 }
+  - fault: { kind: kill, target: node-1, silent: true }
   - fault: { kind: kill, target: node-2 }
   - heal: cut az-1
   # node-2 returns just in time for the request of node-3, so node-3 wins with every seed.
@@ -24,7 +24,7 @@ steps:
   - say: node-3 has won term 2 with the vote of node-2. Like every new leader, it has added an entry without data, "new leader". That is its entry 2, and it has reached no other node either. Now node-3 loses power, and node-1 returns.
     highlight: [entry new leader of node-3, terms]
     speed: 0.3
-  - fault: { kind: kill, target: node-3 }
+  - fault: { kind: kill, target: node-3, silent: true }
   - wait: 10
   - heal: cut az-3
   - heal: kill node-1
@@ -38,7 +38,7 @@ steps:
   - ask: node-1 has won term 3, and has copied Ann's entry of term 1 to node-2. It knows that two of the three disks have it. Its own new entry 3 has not arrived there. Now node-1 loses power again, and node-3 returns. Can Ann's entry still be lost?
     highlight: [entry cart = 1]
     speed: 0.3
-  - fault: { kind: kill, target: node-1 }
+  - fault: { kind: kill, target: node-1, silent: true }
   - wait: 10
   - heal: cut az-1
   - heal: kill node-3
@@ -58,7 +58,7 @@ steps:
   - say: Bob's entry is on two disks too, but it is of the leader's own term. So it is **committed**, which means that every later leader will have it, and all entries before it. To test that, node-3 loses power, and node-1 returns with its old log.
     highlight: [entry cart = 2, call of Bob]
     speed: 0.3
-  - fault: { kind: kill, target: node-3 }
+  - fault: { kind: kill, target: node-3, silent: true }
   - heal: kill node-1
   - until: node-2 leads
   - until: node-1 stores cart = 2

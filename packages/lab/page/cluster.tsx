@@ -7,6 +7,7 @@ import type { View } from "../src/player/player.ts";
 import type { ReplicaState } from "../src/recording/recording.ts";
 import { processesIn, type LabProcess } from "../src/run/processes.ts";
 import { labRegions } from "../src/run/regions.ts";
+import { offStateOf } from "../src/view/picture.ts";
 import { groupName } from "../src/view/words.ts";
 import { Icon } from "./icon.tsx";
 import { Legend, Network } from "./network.tsx";
@@ -62,8 +63,7 @@ export function Callers({ view, isHere }: { view: View; isHere: (place: string) 
 function Process({ view, process: { kind, name }, group }: { view: View; process: LabProcess; group: number }) {
   const power = view.power[name];
   const faults = view.faults.filter(({ names }) => names.includes(name)).map(({ fault }) => withStandardNames(fault));
-  const cause = view.crashed.includes(name) ? "assertion failed" : "no power";
-  const states = power === "off" ? [cause] : [...new Set(faults.map((fault) =>
+  const states = power === "off" ? [offStateOf(view, name)] : [...new Set(faults.map((fault) =>
     stateByFault[fault.kind] ?? (fault.kind === "delay" ? "slow link" : fault.kind.replace("-", " "))))];
   const replicas = view.replicas.filter((one) => one.node === name && isGroupShown(view, one.group));
   const chosen = replicas.find((one) => one.group === group);
@@ -71,7 +71,8 @@ function Process({ view, process: { kind, name }, group }: { view: View; process
     <div class="title">
       <button class="name" onClick={() => select({ kind, name })}><Icon name={kind} />{name}</button>
       {states.map((state) => {
-        const isMarked = state === "no power" || Object.values(stateByFault).includes(state);
+        const isMarked = (power === "off" && !view.crashed.includes(name)) ||
+          Object.values(stateByFault).includes(state);
         const { icon, severity } = markOf(isMarked ? state : "degraded");
         return <span class={`fault-label ${severity}`}><Icon name={icon} />{state}</span>;
       })}

@@ -2,7 +2,7 @@
 // stands for all earlier entries. In a lesson those include the entries from setting up the cluster.
 import { useRef } from "preact/hooks";
 import type { View } from "../src/player/player.ts";
-import type { Replica } from "../src/view/picture.ts";
+import { offStateOf, type Replica } from "../src/view/picture.ts";
 import { counted, groupName } from "../src/view/words.ts";
 import { Icon } from "./icon.tsx";
 import { hasOnePartition, highlight, isGuided, isShown, targetsOf } from "./reveal.ts";
@@ -57,7 +57,7 @@ export function Logs({ view, group }: { view: View; group: number }) {
 
 function Owner({ view, replica: { node, group, role, term, vote, queued } }: { view: View; replica: Replica }) {
   const isOff = view.power[node] === "off";
-  const cause = view.crashed.includes(node) ? "assertion failed" : "no power";
+  const cause = offStateOf(view, node);
   return <button class="name" onClick={() => select({ kind: "replica", node, group })}>
     {node} <span>{isOff ? cause : <>{role === "leader" && <Icon name="leader" />}{role}</>}</span>
     <small>

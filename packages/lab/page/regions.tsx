@@ -18,7 +18,7 @@ const links = [
 ] as const;
 
 const stateByFault: Readonly<Record<string, string>> = {
-  kill: "no power", stop: "no power", restart: "no power", pause: "paused", "clock-drift": "clock drift",
+  kill: "down", stop: "down", restart: "down", pause: "paused", "clock-drift": "clock drift",
 };
 
 export function Regions({ view }: { view: View }) {
@@ -45,7 +45,7 @@ function Region({ view, region }: { view: View; region: string }) {
   const states = faults.flatMap((fault) => (fault.kind === "clock-jump"
     ? `clock ${Math.abs(fault.ms) / 1000} s ${fault.ms < 0 ? "slow" : "fast"}` : stateByFault[fault.kind] ?? []));
   const tables = isShown(view, "strong") ? [tableName, strongTableName] : [tableName];
-  const look = `${states.includes("no power") ? "down" : ""} ${highlight(view, region)}`;
+  const look = `${states.includes("down") ? "down" : ""} ${highlight(view, region)}`;
   return <div class={`zone drawn ${look}`} role="group" aria-label={region}>
     <div class="top">
       <b><Icon name="zone" />{region}</b>

@@ -84,6 +84,9 @@ export type AgentRequest = FaultSpec & {
   readonly isOfInstance?: boolean;
 };
 
+/** The `lastExit` of a killed process that is still frozen, and so neither responds nor refuses a connection. */
+export const powerLossExit = "power loss";
+
 export const processActions = ["start", "stop", "kill", "restart", "pause", "resume"] as const;
 export type ProcessAction = (typeof processActions)[number];
 

@@ -3,14 +3,14 @@
 // because the status exists to show what is broken. Responses are read field by field, so that a process of another
 // version cannot break the view.
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
-import type { AgentReport } from "./agent-commands.ts";
+import { powerLossExit, type AgentReport } from "./agent-commands.ts";
 import type { FetchJson } from "./http.ts";
 import type {
   BrokenLink, ClusterStatus, NodeState, NodeView, PartitionView, ProcessView, RegionDetails, ReplicaView, RouterView,
   ZoneView,
 } from "./cluster-status.ts";
 import { findCuts, type Cuts, type PeerReport } from "./status/find-cuts.ts";
-import { grayFailureProblems, grayFailuresIn } from "./status/gray-failures.ts";
+import { grayFailureProblems, grayFailuresIn, slowZoneProblems } from "./status/gray-failures.ts";
 import { impairedReplicas } from "./status/impaired-replicas.ts";
 import { unreportedPartitions } from "./status/unreported-partitions.ts";
 import { fieldOf, listAt, numberAt, stringAt, textsAt } from "./json-fields.ts";
@@ -45,7 +45,7 @@ export async function collectStatus(fetchJson: FetchJson, sources: Sources, at: 
   // The list of nodes can change while the processes are queried.
   const listed = { ...sources };
   const askAll = (members: readonly Member[]): Promise<readonly StatusResponse[]> => Promise.all(members.map((member) =>
-    Promise.race([fetchStatus(fetchJson, member, sources.timeoutMs), whenPaused(member, agentsQuery)])));
+    Promise.race([fetchStatus(fetchJson, member, sources.timeoutMs), whenFrozen(member, agentsQuery)])));
   const [agents, nodeResponses, routerResponses] = await Promise.all([
     agentsQuery, askAll(allNodesOf(listed)), askAll(sources.routers),
   ]);
@@ -82,6 +82,7 @@ export async function collectStatus(fetchJson: FetchJson, sources: Sources, at: 
     problems: [
       ...agents.problems, ...nodeResponses.flatMap(diskWarning), ...assessed.flatMap((one) => one.problems),
       ...grayFailureProblems(nodeResponses.map(({ member, body }) => ({ name: member.name, body }))),
+      ...routerResponses.flatMap(({ member, body }) => slowZoneProblems(member.name, body)),
     ],
     ...(regions && regionViews(regions)),
   };
@@ -134,11 +135,13 @@ async function fetchStatus(fetchJson: FetchJson, member: Member, timeoutMs: numb
 }
 
 /**
- * Resolves early for a paused process, which never responds but whose agent knows its state. Otherwise never settles.
+ * Resolves early for a frozen process, which never responds but whose agent knows its state. Otherwise never settles.
  */
-async function whenPaused(member: Member, agentsQuery: Promise<AgentReports>): Promise<StatusResponse> {
+async function whenFrozen(member: Member, agentsQuery: Promise<AgentReports>): Promise<StatusResponse> {
   const { reports } = await agentsQuery;
-  if (reports.get(member.name)?.state === "paused") return { member, body: undefined, problem: "is paused" };
+  const report = reports.get(member.name);
+  if (report?.state === "paused") return { member, body: undefined, problem: "is paused" };
+  if (report?.lastExit === powerLossExit) return { member, body: undefined, problem: "has no power" };
   return new Promise<never>(() => undefined);
 }
 

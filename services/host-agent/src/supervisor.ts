@@ -11,7 +11,7 @@
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
-import type { ProcessReport, ProcessState } from "@azimuth/operator/agent-commands.ts";
+import { powerLossExit, type ProcessReport, type ProcessState } from "@azimuth/operator/agent-commands.ts";
 import type { ProcessExit, Processes, ProcessHandle, ProcessSpec } from "./processes.ts";
 
 export interface SupervisorDeps {
@@ -159,7 +159,7 @@ export function createSupervisor(deps: SupervisorDeps, config: SupervisorConfig)
     // A command that is already ending the process waits for its exit.
     if (entry.endsAs !== "exited" || entry.handle?.signal("SIGSTOP") !== true) return kill(entry);
     entry.endsAs = "killed";
-    entry.lastExit = "power loss";
+    entry.lastExit = powerLossExit;
     entry.lastWords = null;
     setState(entry, "killed");
   };

@@ -64,7 +64,7 @@ class FaultMethods:
         return self._fault_of(reply["faults"][0]) if reply["faults"] else Fault(None, (), self._control)
 
     def kill(self, target: str, *, for_ms: float | None = None) -> Fault:
-        """Crashes the target, as a power failure does. Healing starts it again."""
+        """Crashes the target. Healing starts it again."""
         __tracebackhide__ = True
         return self.fault("kill", target, for_ms=for_ms)
 

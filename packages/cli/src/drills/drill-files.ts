@@ -180,7 +180,7 @@ steady: 5s
 
 # The faults. "at" counts from the end of the steady phase; without it a step begins when the previous one has ended.
 steps:
-  - { at: 0s, fault: kill, target: az-2, for: 10s }
+  - { at: 0s, fault: kill, target: az-2, silent: true, for: 10s }
   # - { fault: pause, target: leader of Orders, for: 5s }
   # - { fault: responses, effect: lost, percent: 20, for: 10s }
 

@@ -15,7 +15,7 @@ export interface TestCluster extends DataMethods, RequestFaultMethods,
   Pick<Cluster, "endpoint" | "region" | "regions" | "credentials" | "clientOptions"> {
   /** The URL of the control API and the web console; undefined during fault search (see `explore`). */
   readonly controlUrl: string | undefined;
-  /** Kills a zone ("az-2"), a process ("node-1") or "leader of Orders", as a power loss would. */
+  /** Kills a zone ("az-2"), a process ("node-1") or "leader of Orders", as a crash would. */
   kill(target: string, options?: { readonly forMs?: number }): Promise<ActiveFault>;
   /** Freezes the target: it keeps its connections open but does not respond. */
   pause(target: string, options?: { readonly forMs?: number }): Promise<ActiveFault>;

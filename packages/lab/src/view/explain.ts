@@ -69,7 +69,7 @@ const places = {
 const powers = {
   running: [],
   paused: ["It is paused: it runs no code, not even timers, and its messages are queued."],
-  off: ["It has no power. Its memory is gone; only what it had synced to disk is sure to be there when it returns."],
+  off: ["It is down. Its memory is gone; only what it had synced to disk is sure to be there when it returns."],
 };
 
 function explainPlace({ faults, power, replicas }: Picture, kind: keyof typeof places, name: string): Explanation {
@@ -119,7 +119,7 @@ function explainReplica({ replicas, power }: Picture, replica: ReplicaState): Ex
   const successor = replicas.find((one) => one.group === group && one.role === "leader" && one.term > term);
   const sentences = [
     group === 0 && "The control plane keeps the map of tables and partitions. It is replicated like a partition.",
-    power[node] === "off" ? "Its node has no power; this is its last state." : roleSentence(replica),
+    power[node] === "off" ? "Its node is down; this is its last state." : roleSentence(replica),
     successor !== undefined && `It does not know yet that ${successor.node} won term ${successor.term}.`,
     vote !== 0 && `In term ${term} it voted for node-${vote}. It may vote once in a term, so that is on its disk.`,
     `Its log ends at entry ${last}: on disk up to ${stored}, committed up to ${commit}, applied up to ${applied}.`,

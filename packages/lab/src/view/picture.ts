@@ -64,3 +64,13 @@ export function leaderOf({ replicas, power }: Picture, group: number): ReplicaSt
   return replicas.filter((one) => one.group === group && one.role === "leader" && power[one.node] !== "off")
     .toSorted((one, other) => other.term - one.term)[0];
 }
+
+/** Returns why a process is off. A run of one group has no connections to reset, so its kills are power losses. */
+export function offStateOf(picture: Picture & { readonly scenario?: unknown }, name: string): string {
+  if (picture.crashed.includes(name)) return "assertion failed";
+  if (picture.scenario !== undefined) return "no power";
+  const kills = picture.faults.flatMap(({ fault, names }) =>
+    (fault.kind === "kill" && names.includes(name) ? [fault] : []));
+  if (kills.length === 0) return "down";
+  return kills.some(({ silent }) => silent) ? "no power" : "crashed";
+}

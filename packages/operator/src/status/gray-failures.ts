@@ -39,3 +39,9 @@ export function grayFailureProblems(nodes: readonly { readonly name: string; rea
   if (textByLink.size > links.length) links.push(`and ${textByLink.size - links.length} more`);
   return [...problems, `Messages are relayed around broken or slow links: ${links.join("; ")}.`];
 }
+
+/** Takes a router's response to GET /status. A shift needs no sentence, because it is listed as a fault. */
+export function slowZoneProblems(name: string, body: unknown): readonly string[] {
+  if (stringAt(body, "avoidance") !== "slow-zone") return [];
+  return [`${name} is in a zone with slow links, and asks the load balancer to prefer other routers.`];
+}

@@ -25,7 +25,7 @@ const restartMs = 2_500;
 const stateByKind: Readonly<Record<string, string>> = { kill: "killed", stop: "stopped", pause: "paused" };
 const endedKindsByAction: Readonly<Record<string, readonly string[]>> = {
   start: ["kill", "wipe", "stop"], restart: ["kill", "wipe", "stop", "pause"], resume: ["pause"],
-  heal: ["cut", "delay", "loss"],
+  heal: ["cut", "delay", "loss", "shift"],
 };
 
 /** Like `sendFault`, and responds in the same form. */

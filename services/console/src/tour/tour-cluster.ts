@@ -153,7 +153,7 @@ export class TourCluster {
   }
 
   async kill(zone: string): Promise<void> {
-    const reply = await this.deps.inject({ kind: "kill", target: zone, forMs: outageMsMax });
+    const reply = await this.deps.inject({ kind: "kill", target: zone, silent: true, forMs: outageMsMax });
     this.killedZone = zone;
     // Some agents may have applied the fault although the reply is an error.
     this.#faultId = stringAt(listAt(reply.body, "faults")[0], "id");

@@ -54,7 +54,7 @@ export const tourSteps: readonly TourStep[] = [{
   run: locate,
 }, {
   title: "Kill the leader's zone",
-  text: "Every process in the zone ends at once, as in a power failure. The other replicas are still a majority, " +
+  text: "The zone loses power, so the other replicas notice only its silence. They are still a majority, " +
     "so Raft lets them elect a leader among themselves. Each election begins a new term. The tour then writes " +
     "more keys, which it chooses so that they hash to the same partition.",
   injectsFault: true,
@@ -156,7 +156,7 @@ async function killZone(cluster: TourCluster): Promise<StepResult> {
         `of which the election took ${electionMs} ms.`,
     ],
     events, location: await cluster.locate(),
-    commands: [`azimuth kill ${zone}`, importCommand(outageWrites), "azimuth events"],
+    commands: [`azimuth kill ${zone} --silent`, importCommand(outageWrites), "azimuth events"],
   };
 }
 

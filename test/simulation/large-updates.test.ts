@@ -16,7 +16,7 @@ test("updates of a large item on slow disks are served or throttled, and only th
   const responses = await within(world, 60_000, burst, "no responses");
   const served = responses.filter(({ status }) => status === 200).length;
   const throttled = responses.filter(({ body }) => body.includes("#ThrottlingException")).length;
-  assert.ok(served >= 30 && throttled > 0 && served + throttled === 80, `${served} served, ${throttled} throttled`);
+  assert.ok(served >= 10 && throttled > 0 && served + throttled === 80, `${served} served, ${throttled} throttled`);
   const read = await within(world, 5000, call("GetItem", { Key, ConsistentRead: true, ProjectionExpression: "n" }), "no read");
   assert.deepEqual(JSON.parse(read.body).Item, { n: { N: String(served) } });
 });

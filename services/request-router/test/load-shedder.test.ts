@@ -134,6 +134,16 @@ test("few pages of an unknown size run at once, and more when they prove small",
   assert.equal(inFlight.length, 28);
 });
 
+test("a new flow begins with the size of its operation in other partitions", async () => {
+  const { time, send, serve, inFlight } = setUp();
+  send(1);
+  await time.advance(stepMs);
+  serve(1, { bytes: 400_000 });
+  send(50, { partition: 2 });
+  await time.advance(stepMs);
+  assert.equal(inFlight.length, 2);
+});
+
 test("a flow's weight follows the size of its responses", async () => {
   const { time, send, serve, inFlight } = setUp();
   send(1, { kind: "range-read" });

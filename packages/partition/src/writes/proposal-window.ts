@@ -4,9 +4,10 @@
 import { assert } from "@azimuth/foundation/assert.ts";
 import { decideBatchMax } from "../limits.ts";
 
-const proposedBytesMax = 2 << 20;
+/** Two items of the largest size fill the window. */
+const proposedBytesMax = 750 << 10;
 /** The writes whose items are read together during a backlog. Those that do not fit are read again later. */
-const backlogBatchMax = 8;
+const backlogBatchMax = 16;
 /** A write is shed after this wait, well before its router would give up on it without knowing the outcome. */
 const waitMsMax = 1500;
 

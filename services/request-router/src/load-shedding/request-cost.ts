@@ -11,13 +11,20 @@ const writeUnitBytes = 1 << 10;
 const smoothing = 0.25;
 const flowsMax = 10_000;
 
+interface OperationFlows {
+  readonly flowById: Map<number, Flow>;
+  latestBytes: number;
+}
+
 export class Flow {
   /** The mean size of a command, once one has completed. */
   #bytes: number | undefined;
+  readonly #operation: OperationFlows;
   readonly #assumedBytes: number;
 
-  /** `assumedBytes` is the size of a command until then. */
-  constructor(assumedBytes = 0) {
+  /** Until then, a command has the operation's latest size, but at least `assumedBytes`. */
+  constructor(operation: OperationFlows, assumedBytes: number) {
+    this.#operation = operation;
     this.#assumedBytes = assumedBytes;
   }
 
@@ -26,25 +33,28 @@ export class Flow {
   }
 
   expectedBytes(commands: number, bodyBytes: number): number {
-    return Math.max(bodyBytes, commands * (this.#bytes ?? this.#assumedBytes));
+    return Math.max(bodyBytes, commands * (this.#bytes ?? Math.max(this.#operation.latestBytes, this.#assumedBytes)));
   }
 
   measured(bytesPerCommand: number): void {
+    this.#operation.latestBytes = bytesPerCommand;
     this.#bytes ??= bytesPerCommand;
     this.#bytes += smoothing * (bytesPerCommand - this.#bytes);
   }
 }
 
 export class Flows {
-  readonly #flowsByOperation = new Map<string, Map<number, Flow>>();
+  readonly #flowsByOperation = new Map<string, OperationFlows>();
 
   /** `id` is the partition, or a batch's table. */
   of(operation: string, id: number, assumedBytes = 0): Flow {
-    let flowById = this.#flowsByOperation.get(operation);
+    let flows = this.#flowsByOperation.get(operation);
+    if (flows === undefined) this.#flowsByOperation.set(operation, flows = { flowById: new Map(), latestBytes: 0 });
+    const { flowById } = flows;
     // Deleted partitions leave their flows behind, and an estimate is soon learned again.
-    if (flowById === undefined || flowById.size > flowsMax) this.#flowsByOperation.set(operation, flowById = new Map());
+    if (flowById.size > flowsMax) flowById.clear();
     let flow = flowById.get(id);
-    if (flow === undefined) flowById.set(id, flow = new Flow(assumedBytes));
+    if (flow === undefined) flowById.set(id, flow = new Flow(flows, assumedBytes));
     return flow;
   }
 }

@@ -134,12 +134,13 @@ test("few pages of an unknown size run at once, and more when they prove small",
   assert.equal(inFlight.length, 28);
 });
 
-test("a new flow begins with the size of its operation in other partitions", async () => {
+test("a new flow begins with the size of its operation in other partitions, and large writes share a queue", async () => {
   const { time, send, serve, inFlight } = setUp();
   send(1);
   await time.advance(stepMs);
   serve(1, { bytes: 400_000 });
-  send(50, { partition: 2 });
+  send(25, { partition: 2 });
+  send(25, { partition: 3, node: 2 });
   await time.advance(stepMs);
   assert.equal(inFlight.length, 2);
 });

@@ -4,7 +4,7 @@
 //
 // - Each node has one for writes, one for reads of items, and one each for pages and stream records. A busy or dead
 //   node therefore delays no other, and a put does not wait behind scans.
-// - Batches, transactions and vector searches go to many nodes, and have one queue for each kind.
+// - Batches, transactions, vector searches and writes of large items load many nodes, and have one queue each.
 // - A request with a large body waits before it is parsed, because parsing it would block the router.
 import type { Command } from "@azimuth/cluster/delivery/address.ts";
 import type { Destination } from "@azimuth/cluster/delivery/dispatch.ts";
@@ -34,6 +34,7 @@ export interface LoadShedderDeps extends Pick<RequestQueueDeps, "clock"> {
 }
 
 export const largeBytesMin = 256 << 10;
+const largeWriteBytesMin = 128 << 10;
 
 /** The limits of the queues are weights (request-cost.ts). A page of 1 MB weighs about 200. */
 const limitSettings = {
@@ -95,10 +96,12 @@ export function createLoadShedder(deps: LoadShedderDeps, timeLimitMs: number): L
       if (plan.kind === "control" || plan.kind === "transfer") return undefined;
       const work = workOf(deps, plan);
       if (work === undefined) return undefined;
-      const queues = queuesByNode[work.node] ??= {};
-      const queue = queues[plan.kind] ??= new RequestQueue(ofSmall, settingsOf(plan.kind));
       const assumedBytes = plan.kind === "range-read" ? firstPageBytes / pageCommands : 0;
       const flow = flows.of(target.operation, work.flowId, assumedBytes);
+      // Replicating a large item occupies the followers as much as the leader.
+      const isLargeWrite = plan.kind === "write" && flow.expectedBytes(1, body.length) >= largeWriteBytesMin;
+      const queues = queuesByNode[isLargeWrite ? 0 : work.node] ??= {};
+      const queue = queues[plan.kind] ??= new RequestQueue(ofSmall, settingsOf(plan.kind));
       return queue.enter({ flow, commands: work.commands, bodyBytes: body.length, client });
     },
   };

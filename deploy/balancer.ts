@@ -42,13 +42,19 @@ export interface Balancer {
 
 interface Route {
   readonly target: Target;
-  readonly connections: Set<Socket>;
+  /** The open connections, each with the bytes that it had sent when the router last responded on it. */
+  readonly connections: Map<Socket, number>;
   failures: number;
+  /** The number of failures at which the connections are closed. */
+  closesAt: number;
   state: RouterState;
 }
 
 const connectionsMax = 10_000;
 const failuresMax = 2;
+/** A router that holds large requests may be merely busy. It gets another check for so many bytes of them. */
+const bytesPerExtraFailure = 2 << 20;
+const extraFailuresMax = 10;
 const checkEveryMs = 300;
 const healthLimitMs = 700;
 const connectLimitMs = 500;
@@ -60,7 +66,7 @@ const fetchJson = createFetchJson(undefined, undefined, addresses);
 
 export function createBalancer(options: BalancerOptions): Balancer {
   const routes = options.targets.map((target): Route =>
-    ({ target, connections: new Set(), failures: 0, state: "healthy" }));
+    ({ target, connections: new Map(), failures: 0, closesAt: failuresMax, state: "healthy" }));
   let next = 0;
   const server = createServer({ noDelay: true, pauseOnConnect: true, allowHalfOpen: true }, (client) => {
     client.on("error", () => client.destroy());
@@ -88,9 +94,16 @@ async function check(route: Route, ask: BalancerOptions["askState"]): Promise<vo
   const state = await ask(route.target);
   route.failures = state === "unhealthy" ? route.failures + 1 : 0;
   if (state !== "unhealthy" || route.failures >= failuresMax) route.state = state;
+  if (route.failures === failuresMax) route.closesAt = failuresMax + extraFailuresOf(route);
   // Close connections only at the transition. Later ones were made as a last resort, and may work.
-  if (route.failures !== failuresMax) return;
-  for (const connection of route.connections) connection.destroy();
+  if (route.failures !== route.closesAt) return;
+  for (const connection of route.connections.keys()) connection.destroy();
+}
+
+function extraFailuresOf({ connections }: Route): number {
+  let unansweredBytes = 0;
+  for (const [{ bytesWritten }, answeredBytes] of connections) unansweredBytes += bytesWritten - answeredBytes;
+  return Math.min(extraFailuresMax, Math.floor(unansweredBytes / bytesPerExtraFailure));
 }
 
 function tryRoutes(client: Socket, order: readonly Route[], limitMs: number, failed: () => void): void {
@@ -110,7 +123,8 @@ function tryRoutes(client: Socket, order: readonly Route[], limitMs: number, fai
     upstream.off("error", giveUp);
     upstream.off("timeout", giveUp);
     upstream.setTimeout(0);
-    route.connections.add(upstream);
+    route.connections.set(upstream, 0);
+    upstream.on("data", () => route.connections.set(upstream, upstream.bytesWritten));
     upstream.once("close", () => route.connections.delete(upstream));
     join(client, upstream);
   });
@@ -161,7 +175,7 @@ export function parseBalancerArguments(words: readonly string[]) {
 
 export function startBalancer({ host, port, targets }: ReturnType<typeof parseBalancerArguments>): void {
   const { server, checkHealth } = createBalancer({ targets, connectLimitMs, holdTimeoutMs, askState });
-  server.listen(port, host);
+  server.listen({ port, host, backlog: connectionsMax });
   const checkForEver = (): void => void checkHealth().then(() => setTimeout(checkForEver, checkEveryMs));
   checkForEver();
 }

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { connect, createServer, type AddressInfo, type Server } from "node:net";
+import { connect, createServer, type AddressInfo, type Server, type Socket } from "node:net";
 import { test, type TestContext } from "node:test";
 import type { RouterState } from "@azimuth/operator/router-choice.ts";
 import { createBalancer, parseTarget } from "../balancer.ts";
@@ -69,6 +69,23 @@ test("a router that fails two health checks in a row loses its connections and g
   states.clear();
   await checkHealth();
   assert.deepEqual([await talk(port, ""), await talk(port, "")].toSorted(), ["one;", "two;"]);
+});
+
+test("a router that holds a large request keeps its connections for further checks", async (context) => {
+  const bytes = 5 << 20;
+  const received = Promise.withResolvers<Socket>();
+  const busy = createServer((socket) => socket.on("data", () => socket.bytesRead === bytes && received.resolve(socket)));
+  const { port, checkHealth, states } = await setUp(context, [busy]);
+  const held = connect(port, host).setEncoding("utf8");
+  const lost = new Promise((resolve) => held.on("error", () => undefined).on("close", resolve));
+  held.write(Buffer.alloc(bytes));
+  const router = await received.promise;
+  states.set(0, "unhealthy");
+  for (let check = 0; check < 3; check++) await checkHealth();
+  router.write("done");
+  assert.equal(await Promise.race([lost, new Promise((resolve) => held.once("data", resolve))]), "done");
+  await checkHealth();
+  await lost;
 });
 
 test("when every router is unhealthy, connections are still forwarded", async (context) => {

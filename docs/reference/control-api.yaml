@@ -894,6 +894,13 @@ components:
                 type: object
                 required: [table, ms]
                 properties: { table: { type: string }, ms: { type: number } }
+            writeOutages:
+              description: The outages of writes alone that are at least a second longer; absent if there are none.
+              type: array
+              items:
+                type: object
+                required: [table, ms]
+                properties: { table: { type: string }, ms: { type: number } }
         resilience:
           description: The application's retries, timeouts and backlog.
           type: object

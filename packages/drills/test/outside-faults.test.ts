@@ -151,3 +151,12 @@ test("a dead endpoint gets its own outage, and the calls that no router saw do n
   assert.deepEqual([faults[0]?.outside?.recoveryMs, Math.round(stats.outages[0]!.ms / 1_000), results[0]], [null, 10, "untested"]);
   assert.match(text, /The endpoint stopped responding: outage of 10 s, in which no call reached a router/);
 });
+
+test("an outage of writes is reported although reads succeed, and not again if they fail too", async () => {
+  const fault = { down: ["node-1"], from: 3_000, to: 6_000 };
+  const isDuring = (ms: number): boolean => ms >= fault.from && ms < fault.to;
+  const ofWrites = await run({ ...fault, failsAt: (ms) => isDuring(ms) && (ms + 10) % 200 === 0 });
+  assert.deepEqual([ofWrites.stats.outages, ofWrites.stats.writeOutages?.map(({ ms }) => ms)], [[], [3_005]]);
+  assert.match(ofWrites.text, /No write to the table Things succeeded for 3 s, 3\.2 s after the start\./);
+  assert.equal((await run({ ...fault, failsAt: isDuring })).stats.writeOutages, undefined);
+});

@@ -6,7 +6,7 @@ import { timesText } from "@azimuth/drills/spec/wording.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
 import { groupFindings } from "@azimuth/drills/measure/findings/group-findings.ts";
 import { discardsHeadline, recoveryLines } from "@azimuth/drills/report/regions/regions-wording.ts";
-import { recoveryText } from "@azimuth/drills/report/report-wording.ts";
+import { recoveryText, writeOutagesText } from "@azimuth/drills/report/report-wording.ts";
 import { summaryLines } from "@azimuth/drills/report/users/users-wording.ts";
 import { resilienceText } from "@azimuth/drills/measure/resilience/resilience.ts";
 
@@ -45,6 +45,7 @@ export function findingsOf(verdict: DrillVerdict): readonly Finding[] {
       const when = since + ms < times.faultsBegan ? ", before the first fault" : "";
       return finding("plain", `${table} was unavailable for ${durationText(ms)}${when}.`);
     }),
+    ...writeOutagesText(verdict).slice(0, 1).map((sentence) => finding("plain", sentence)),
     ...recoveryText(verdict).map((sentence) => finding(recoveryMs === null ? "bad" : "plain", sentence)),
     ...resilienceText(verdict.resilience).map((sentence) => finding("plain", sentence)),
     ...regionFindings(verdict),

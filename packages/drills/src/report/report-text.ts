@@ -12,7 +12,7 @@ import { resilienceText, resilienceTitle } from "../measure/resilience/resilienc
 import { timesText } from "../spec/wording.ts";
 import { problemLines, problemsHeadline } from "./problems/problem-text.ts";
 import { regionsSections } from "./regions/regions-text.ts";
-import { recoveryText, touchedText, trafficTitle } from "./report-wording.ts";
+import { recoveryText, touchedText, trafficTitle, writeOutagesText } from "./report-wording.ts";
 import { solutionOf } from "./solutions.ts";
 import { usersSections, usersSummaryText } from "./users/users-text.ts";
 import { callsOnlyText } from "./users/users-wording.ts";
@@ -99,6 +99,7 @@ function trafficLines(verdict: DrillVerdict): readonly string[] {
   return [
     `${calls} calls: ${failed} failed after retries, ${retried} retried.`,
     ...outages.map(({ table: name, ms }) => `The table ${name} was unavailable for ${durationText(ms)}.`),
+    ...writeOutagesText(verdict),
     ...recoveryText(verdict),
     `${"".padEnd(8)}${"calls".padStart(7)} ${["p50", "p99", "max"].map((name) => name.padStart(9)).join("")}`,
     table("before", before), table("during", during), table("after", after),

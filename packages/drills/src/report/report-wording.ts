@@ -23,6 +23,11 @@ function callRecoveryText({ stats, times, faults }: DrillVerdict): readonly stri
   return [after.calls === 0 ? "No call came after the last fault." : "Not recovered when the drill ended."];
 }
 
+export function writeOutagesText({ stats: { writeOutages = [] }, times }: DrillVerdict): readonly string[] {
+  return writeOutages.map(({ table, ms, since }) => `No write to the table ${table} succeeded for ` +
+    `${durationText(ms)}, ${durationText(since - times.began)} after the start.`);
+}
+
 export function trafficTitle({ users }: DrillVerdict): string {
   return users === undefined ? "Application traffic" : "DynamoDB calls";
 }

@@ -4,6 +4,7 @@ import { replicatedWriteConflict } from "@azimuth/operator/signed-client.ts";
 import type { DrillTimes } from "../../evidence/drill-times.ts";
 import { isFailure, wasRetried, type Call } from "../../evidence/traffic/calls.ts";
 import type { Silence } from "../../evidence/traffic/segments.ts";
+import { writing } from "../../evidence/traffic/traffic.ts";
 import { noticeableMs, outageMsMin, quietMs, slowFactor } from "../../spec/thresholds.ts";
 import { percentileOf } from "../percentile.ts";
 import { findRaisedLatency } from "../raised-latency.ts";
@@ -34,6 +35,8 @@ export interface CallStats {
   readonly after: Latency;
   /** The longest outage of each table that had one, longest first. */
   readonly outages: readonly Outage[];
+  /** The same for writes alone, where that is clearly longer because reads went on; absent if there are none. */
+  readonly writeOutages?: readonly Outage[];
   /** Traffic that stopped or collapsed, and did not return. */
   readonly trafficLosses: readonly TrafficLoss[];
   /** A fall in traffic that chance may explain. */
@@ -60,6 +63,8 @@ export function computeCallStats(
   const doubtfulLoss = falls.find(({ mayBeChance }) => mayBeChance);
   const silentMs = (expectsTraffic ? findReturn(seen, times) ?? 0 : 0) - times.faultsEnded;
   const recoveryMs = trafficLosses.length > 0 || after.length === 0 ? null : recoveryOf(seen, before, times, tolerate);
+  const outages = findOutages(seen, unserved);
+  const writeOutages = findWriteOutages(seen, outages);
   return {
     calls: seen.length,
     failed: seen.filter(({ outcome }) => outcome === "failed").length,
@@ -67,7 +72,7 @@ export function computeCallStats(
     before: latencyOf(before),
     during: latencyOf(seen.filter((call) => !others.has(call))),
     after: latencyOf(after),
-    outages: findOutages(seen, unserved),
+    outages, ...(writeOutages.length > 0 && { writeOutages }),
     trafficLosses, ...(doubtfulLoss && { doubtfulLoss }),
     recoveryMs: recoveryMs === null ? null : Math.max(recoveryMs, silentMs),
   };
@@ -98,6 +103,13 @@ export function findOutages(calls: readonly Call[], unserved: readonly Silence[]
   }
   return [...byTable].flatMap(([table, own]) => longestOutage(table, own, unserved, period) ?? [])
     .sort((one, other) => other.ms - one.ms);
+}
+
+/** Returns the outages of writes that are at least `quietMs` longer than the outage of their table. */
+function findWriteOutages(calls: readonly Call[], outages: readonly Outage[]): readonly Outage[] {
+  const outageMsByTable = new Map(outages.map(({ table, ms }) => [table, ms]));
+  return findOutages(calls.filter(({ operation }) => writing.test(operation)), [])
+    .filter(({ table, ms }) => ms >= (outageMsByTable.get(table) ?? 0) + quietMs);
 }
 
 function longestOutage(

@@ -102,3 +102,10 @@ test("the instances of a service follow the processes", () => {
   assert.match(statusTable({ ...status, service: { members } }, { colour: false, now: 0 }),
     /42\n\nZONE  SERVICE     STATE\naz-1  instance-1  running\naz-2  instance-2  killed, out of rotation\n\n/);
 });
+
+test("the time since a node's start is not shown as the duration of another state", () => {
+  for (const change of [{ cutOffFrom: ["az-2"] }, { isDraining: true }, { state: "silent" }] as const) {
+    const text = statusTable({ ...status, nodes: [{ ...status.nodes[1]!, ...change }] }, { colour: false, now: 90_000 });
+    assert.match(text, /node-1 +(cut off|draining|silent) +- +41/);
+  }
+});

@@ -70,6 +70,8 @@ export interface RouterView extends ProcessView {
   readonly endpoint: string | null;
   readonly region: string | null;
   readonly revision: number | null;
+  /** Set if it did not respond to this poll, but sends messages to a node. */
+  readonly isReachedByNodes?: boolean;
   /** Whether its GET /health succeeds. This and the next fields are absent if the router has not reported them. */
   readonly isReady?: boolean;
   /** The nodes that respond to it, directly or through a relay. */

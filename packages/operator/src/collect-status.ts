@@ -9,6 +9,7 @@ import type {
   BrokenLink, ClusterStatus, NodeState, NodeView, PartitionView, ProcessView, RegionDetails, ReplicaView, RouterView,
   ZoneView,
 } from "./cluster-status.ts";
+import { Absences } from "./status/absences.ts";
 import { findCuts, type Cuts, type PeerReport } from "./status/find-cuts.ts";
 import { grayFailureProblems, grayFailuresIn, slowZoneProblems } from "./status/gray-failures.ts";
 import { impairedReplicas } from "./status/impaired-replicas.ts";
@@ -40,7 +41,10 @@ interface AgentReports {
   readonly problems: readonly string[];
 }
 
-export async function collectStatus(fetchJson: FetchJson, sources: Sources, at: number): Promise<ClusterStatus> {
+/** A caller that polls passes the same `absences` each time, so that a reconnection is not shown as a partition. */
+export async function collectStatus(
+  fetchJson: FetchJson, sources: Sources, at: number, absences = new Absences(),
+): Promise<ClusterStatus> {
   const agentsQuery = askAgents(fetchJson, sources);
   // The list of nodes can change while the processes are queried.
   const listed = { ...sources };
@@ -53,7 +57,7 @@ export async function collectStatus(fetchJson: FetchJson, sources: Sources, at: 
     const members = membersIn(listed, region);
     const nodes = nodeResponses.filter(({ member }) => members.nodes.includes(member));
     const routers = routerResponses.filter(({ member }) => members.routers.includes(member));
-    const { brokenLinks, ...details } = regionDetails({ nodes, routers }, agents, at);
+    const { brokenLinks, ...details } = regionDetails({ nodes, routers }, agents, at, absences);
     const asking = { fetchJson, timeoutMs: sources.timeoutMs, region };
     const { partitions, ...integrity } = await assessDamage(asking, { nodes, routers }, details.partitions);
     return { details: { ...details, partitions }, routers, brokenLinks, ...integrity };
@@ -71,7 +75,7 @@ export async function collectStatus(fetchJson: FetchJson, sources: Sources, at: 
   const known = new Set([...nodeResponses, ...routerResponses].map(({ member }) => member.name));
   const others = [...agents.reports.values()].filter(({ name }) => !known.has(name)).map(otherView);
   const gateway = routerResponses.map(({ body }) => stringAt(body, "gateway")).find((url) => url !== null);
-  return {
+  const status: ClusterStatus = {
     at,
     cluster: sources.cluster,
     endpoint: gateway ?? routers.find(({ endpoint }) => endpoint !== null)?.endpoint ?? null,
@@ -86,18 +90,22 @@ export async function collectStatus(fetchJson: FetchJson, sources: Sources, at: 
     ],
     ...(regions && regionViews(regions)),
   };
+  absences.observe(status);
+  return status;
 }
 
 /** Combines the responses of one region's processes. */
 function regionDetails(
   responses: Readonly<Record<"nodes" | "routers", readonly StatusResponse[]>>, { reports }: AgentReports, at: number,
+  absences: Absences,
 ): RegionDetails & { readonly brokenLinks: readonly BrokenLink[] } {
   const peerReports = (some: readonly StatusResponse[], isRouter: boolean): readonly PeerReport[] =>
-    some.flatMap((response) => peerReport(response, isRouter, reports, at));
+    some.flatMap((response) => peerReport(response, isRouter, reports, at, absences));
   const cuts = findCuts([...peerReports(responses.nodes, false), ...peerReports(responses.routers, true)]);
   const view = (response: StatusResponse, kind: string): ProcessView =>
     processView(response, kind, { report: reports.get(response.member.name), cuts });
-  const routers = responses.routers.map((response) => routerView(response, view(response, "request-router"), at));
+  const routers = responses.routers.map((response) => routerView(response, view(response, "request-router"), at))
+    .map((router) => ({ ...router, ...(isSilent(router) && cuts.isHeard(router.name) && { isReachedByNodes: true }) }));
   const processes = responses.nodes.map((response) => view(response, "storage-node"));
   const unseen = processes.filter((node) => respondsOnlyToRouters(node, routers)).map(({ name }) => name);
   const down = processes.filter(({ name, state }) => state !== "running" && !unseen.includes(name));
@@ -114,9 +122,12 @@ function regionDetails(
   };
 }
 
-function respondsOnlyToRouters({ name, state, problem }: ProcessView, routers: readonly RouterView[]): boolean {
-  const isSilent = (state === "silent" || state === "unreachable") && problem !== "ECONNREFUSED";
-  return isSilent && routers.some(({ reached }) => reached?.includes(name));
+function respondsOnlyToRouters(node: ProcessView, routers: readonly RouterView[]): boolean {
+  return isSilent(node) && routers.some(({ reached }) => reached?.includes(node.name));
+}
+
+function isSilent({ state, problem }: ProcessView): boolean {
+  return (state === "silent" || state === "unreachable") && problem !== "ECONNREFUSED";
 }
 
 /** Returns a warning if a node is low on disk space (services/storage-node, disk-guard.ts). */
@@ -159,11 +170,12 @@ async function askAgents(fetchJson: FetchJson, sources: Sources): Promise<AgentR
 }
 
 function peerReport(
-  response: StatusResponse, isRouter: boolean, reports: AgentReports["reports"], at: number,
+  response: StatusResponse, isRouter: boolean, reports: AgentReports["reports"], at: number, absences: Absences,
 ): readonly PeerReport[] {
   const { member: { name, zone }, body, problem } = response;
   const since = reports.get(name)?.since ?? -Infinity;
-  return problem === null ? [{ name, zone, isRouter, isSettled: at - since >= settledMs, body }] : [];
+  const isReconnecting = (lostMs: number): boolean => absences.explains(name, { at, lostMs });
+  return problem === null ? [{ name, zone, isRouter, isSettled: at - since >= settledMs, isReconnecting, body }] : [];
 }
 
 function processView(

@@ -4,6 +4,7 @@ import { test } from "node:test";
 import type { Fault } from "@azimuth/faults/fault.ts";
 import { assessAvailability, type AvailabilityEvidence } from "../src/availability/assess-availability.ts";
 import { regionViews } from "../src/regions/region-status.ts";
+import { Absences } from "../src/status/absences.ts";
 import { isolated, modelStatus, zoneOf, type Damage } from "./model-cluster.ts";
 
 const endpoint = { silence: undefined, checks: 5, failed: 0 };
@@ -127,4 +128,47 @@ test("a strongly consistent global table fails in a region that replicates with 
     sentenceOf({ cutFromA: "b" }), sentenceOf({ cutFromA: "bc", consistency: "EVENTUAL" }),
     sentenceOf({}, { target: "c" }), sentenceOf({}, { target: "a", table: "Others" }),
   ])) assert.equal(sentence, "Requests succeed.");
+});
+
+test("a dead node beside an isolated zone makes no process of another zone cut off", async () => {
+  for (const node of ["node-1", "node-3", "node-4", "node-6"]) {
+    const status = await modelStatus({ broken: isolated("az-2"), down: [node] });
+    const cut = [...status.nodes, ...status.routers].filter(({ cutOffFrom }) => cutOffFrom.length > 0);
+    assert.deepEqual(cut.map(({ name }) => name), ["node-2", "node-5", "router-2"], node);
+  }
+});
+
+test("a node that has returned is cut off only if its absence does not explain its lost connections", async () => {
+  // node-5 is down from second 20 to second 30.
+  const isCutOff = async ({ lostAt, at }: { lostAt: number; at: number }) => {
+    const absences = new Absences();
+    for (let time = 0; time < at; time += 2_000) {
+      await modelStatus({ at: time, down: time >= 20_000 && time < 30_000 ? ["node-5"] : [] }, absences);
+    }
+    const { nodes } = await modelStatus({ at, broken: isolated("node-5"), lostMs: at - lostAt }, absences);
+    return nodes.some(({ cutOffFrom }) => cutOffFrom.length > 0);
+  };
+  for (const [lostAt, at, expected] of [
+    [20_000, 30_000, false], [33_000, 40_000, false], [20_000, 46_000, true], [10_000, 32_000, true], [38_000, 40_000, true],
+  ] as const) assert.equal(await isCutOff({ lostAt, at }), expected, `lost at ${lostAt}, seen at ${at}`);
+});
+
+test("some failed health checks show neither that requests fail nor that they succeed", async () => {
+  const traffic = { succeeded: 20, failed: 0, error: "" };
+  assert.equal((await answer({}, { endpoint: { ...endpoint, failed: 1 } })).state, "unknown");
+  assert.equal((await answer({}, { endpoint: { ...endpoint, failed: 2 }, traffic })).state, "unknown");
+  assert.equal((await answer({}, { endpoint: { ...endpoint, failed: 2 }, traffic: { ...traffic, failed: 1 } })).state, "partial");
+});
+
+test("a failure of all writes does not hide that consistent reads fail too", async () => {
+  const slow = active({ kind: "slow-disk", target: "two", ms: 9_000 }, ["node-1", "node-2", "node-4", "node-5"]);
+  assert.match((await answer({}, slow)).sentence, /^Writes fail: .* in time\.$/);
+  const { sentence } = await answer({ down: ["node-1", "node-3"] }, slow);
+  assert.match(sentence, /^Writes fail: .*; consistent reads fail in the 2 without a reachable leader\.$/);
+});
+
+test("while elections stall, every partition without a leader counts", async () => {
+  const whole = await modelStatus({});
+  const status = { ...whole, partitions: whole.partitions.map((partition) => ({ ...partition, leader: null })) };
+  assert.match((await answer({}, { status, stalled: new Set([1, 2]) })).sentence, /^Writes and consistent reads fail: 8 of/);
 });

@@ -3,6 +3,7 @@
 import type { ClusterStatus } from "../src/cluster-status.ts";
 import { collectStatus } from "../src/collect-status.ts";
 import type { FetchJson } from "../src/http.ts";
+import type { Absences } from "../src/status/absences.ts";
 
 export interface Damage {
   readonly nodeCount?: 3 | 6;
@@ -21,7 +22,7 @@ export function zoneOf(name: string): string {
   return `az-${((Number(name.at(-1)) - 1) % 3) + 1}`;
 }
 
-export function modelStatus(damage: Damage): Promise<ClusterStatus> {
+export function modelStatus(damage: Damage, absences?: Absences): Promise<ClusterStatus> {
   const { nodeCount = 6, down = [], hidden = [], broken = [], lostMs = 60_000, isIdle = false, at = 0 } = damage;
   const nodes = Array.from({ length: nodeCount }, (_, index) => `node-${index + 1}`);
   const routers = ["router-1", "router-2", "router-3"];
@@ -55,7 +56,8 @@ export function modelStatus(damage: Damage): Promise<ClusterStatus> {
     return hidden.includes(name) ? { kind: "unreachable", reason: "timeout" } : { kind: "reply", status: 200, body: bodyOf(name) };
   };
   const members = (names: readonly string[]) => names.map((name) => ({ name, zone: zoneOf(name), http: `${name}:1` }));
-  return collectStatus(fetchJson, { cluster: "model", nodes: members(nodes), routers: members(routers), agents: [], timeoutMs: 1 }, at);
+  const sources = { cluster: "model", nodes: members(nodes), routers: members(routers), agents: [], timeoutMs: 1 };
+  return collectStatus(fetchJson, sources, at, absences);
 }
 
 export function isolated(place: string): NonNullable<Damage["broken"]> {

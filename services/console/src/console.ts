@@ -39,6 +39,7 @@ import { failure, type FetchJson, type HttpHandler, type HttpReply } from "@azim
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import { heatMap, heatMinutes } from "@azimuth/operator/heat/heat-map.ts";
 import { locateKey } from "@azimuth/operator/locate/locate-key.ts";
+import { Absences } from "@azimuth/operator/status/absences.ts";
 import { collectStatus, type Sources } from "@azimuth/operator/collect-status.ts";
 import { listFaults, type FaultSources } from "@azimuth/operator/send-fault.ts";
 import {
@@ -111,9 +112,11 @@ export function createConsole(given: ConsoleDeps, config: ConsoleConfig): Consol
 type Actions = Readonly<Record<string, (body: unknown) => HttpReply | Promise<HttpReply>>>;
 
 function serveCluster(deps: ConsoleDeps, config: ConsoleConfig, hosts: HostWatch): ConsoleHandler {
+  const absences = new Absences();
   let collecting: Promise<ClusterStatus> | undefined;
   const status = (): Promise<ClusterStatus> => {
-    collecting ??= collectStatus(deps.fetchJson, config, deps.clock.wallNow()).finally(() => (collecting = undefined));
+    collecting ??= collectStatus(deps.fetchJson, config, deps.clock.wallNow(), absences)
+      .finally(() => (collecting = undefined));
     return collecting;
   };
   const access = new ServiceAccess({ ...deps, status }, config);

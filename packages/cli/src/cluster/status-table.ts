@@ -52,6 +52,7 @@ function problemLines({ zones, nodes, routers, others }: ClusterStatus): string 
   return [
     ...cut.map(({ name, cutOffFrom }) => `${name} is cut off from ${cutOffFrom.join(", ")}.`),
     ...nodes.filter((node) => node.isReachedByRouters).map(({ name }) => `${name} responds only to the routers.`),
+    ...routers.filter((router) => router.isReachedByNodes).map(({ name }) => `${name} responds only to the nodes.`),
     ...processes.filter(({ state }) => state === "exited").map(({ name, problem }) => `${name} ${problem}`),
   ].join("\n");
 }
@@ -71,7 +72,7 @@ function isCutOff({ state, cutOffFrom }: ProcessView): boolean {
 
 function nodeTable(nodes: readonly NodeView[], options: TableOptions): string {
   const rows = nodes.toSorted((left, right) => ((left.zone ?? "") < (right.zone ?? "") ? -1 : 1)).map((node) => [
-    node.zone ?? "-", node.name, nodeText(node, options), age(node.since, options.now), String(node.pid ?? "-"),
+    node.zone ?? "-", node.name, nodeText(node, options), stateAge(node, options), String(node.pid ?? "-"),
     node.state === "running" ? String(node.replicas) : "-", node.state === "running" ? String(node.leading) : "-",
     bytesText(node.logBytes),
   ]);
@@ -81,7 +82,7 @@ function nodeTable(nodes: readonly NodeView[], options: TableOptions): string {
 function processTable(processes: readonly ProcessView[], options: TableOptions): string {
   if (processes.length === 0) return "";
   const rows = processes.map((process) => [
-    process.zone ?? "-", process.name, stateText(process, options), age(process.since, options.now),
+    process.zone ?? "-", process.name, stateText(process, options), stateAge(process, options),
     String(process.pid ?? "-"),
   ]);
   return textTable(["ZONE", "PROCESS", "STATE", "FOR", "PID"], rows);
@@ -161,6 +162,13 @@ function stateText(process: ProcessView, options: TableOptions): string {
   if (process.isPartlyCutOff) return styled("partly cut off", "yellow", options.colour);
   if (isCutOff(process)) return styled("cut off", "red", options.colour);
   return styled(process.state, colours[process.state], options.colour);
+}
+
+/** A host agent knows since when a process runs, but not since when it is silent, cut off, degraded or draining. */
+function stateAge(process: ProcessView & Partial<NodeView>, { now }: TableOptions): string {
+  const { state, since, isDraining, degraded } = process;
+  const isImpaired = state === "silent" || isCutOff(process) || isDraining === true || degraded !== undefined;
+  return isImpaired ? "-" : age(since, now);
 }
 
 function age(since: number | null, now: number): string {

@@ -48,7 +48,9 @@ export function assessAvailability(evidence: AvailabilityEvidence): Availability
   ]);
   const isExplained = worst?.state === "unavailable" || worst?.state === "partial";
   const impairment = isExplained ? worst : trafficImpairment(traffic) ?? worst;
-  if (impairment === undefined || (impairment.state === "unknown" && (traffic?.succeeded ?? 0) > 0)) {
+  // The routers have no record of a request that failed at the endpoint.
+  const isShownByTraffic = (traffic?.succeeded ?? 0) > 0 && (endpoint?.failed ?? 0) === 0;
+  if (impairment === undefined || (impairment.state === "unknown" && isShownByTraffic)) {
     return { state: "available", sentence: "Requests succeed." };
   }
   const { state, effect, cause } = impairment;
@@ -125,7 +127,8 @@ function endpointImpairments(health: EndpointHealth, traffic: RecentTraffic | un
   }
   if (checks === 0) return [unknown("the endpoint has not been checked yet")];
   const cause = `${failed} of the last ${checks} health checks of the endpoint failed`;
-  return failed === 0 ? [] : [failing({ isTotal: false }, cause)];
+  // On a busy machine checks time out while all requests succeed.
+  return failed === 0 ? [] : [{ state: "unknown", effect: "some requests may fail", cause }];
 }
 
 function trafficImpairment(traffic: RecentTraffic | undefined): Impairment | undefined {

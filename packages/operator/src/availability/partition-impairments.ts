@@ -37,12 +37,18 @@ export function partitionImpairments(evidence: PartitionEvidence): readonly Impa
   const isLedgerDown = ledger.some((partition) =>
     !partition.quorum || stalled.has(partition.group) || needsOneOf(partition, slowerThan(requestDeadlineMs)));
   const isIndexDown = partitions.some((partition) => isOfIndex(partition) && partition.replicas.length === 0);
+  // While elections stall, a partition that has had a leader for a moment is no better off than the others.
+  const isStalling = waiting.some(({ group, quorum }) => quorum && stalled.has(group));
+  const leaderless = waiting.filter(({ quorum }) => !quorum || isStalling);
+  // A sentence about writes alone would imply that reads succeed.
+  const andReads = leaderless.length === 0 ? ""
+    : `; consistent reads fail in the ${leaderless.length} without a reachable leader`;
   return [
     ...fail("requests", used.filter(({ replicas }) => replicas.length === 0), "no running replica"),
     ...fail(needingLeader, used.filter(({ quorum }) => !quorum), "no quorum"),
-    ...fail(needingLeader, waiting.filter(({ group, quorum }) => !quorum || stalled.has(group)), "no reachable leader"),
-    ...fail("writes of new data", dependingOn(full), "too few replicas with disk space"),
-    ...fail("writes", dependingOn(slowerThan(requestDeadlineMs)), "too few disks that sync in time"),
+    ...fail(needingLeader, leaderless, "no reachable leader"),
+    ...fail("writes of new data", dependingOn(full), `too few replicas with disk space${andReads}`),
+    ...fail("writes", dependingOn(slowerThan(requestDeadlineMs)), `too few disks that sync in time${andReads}`),
     ...isLedgerDown ? [transactionsFail] : [],
     ...isIndexDown ? [indexReadsFail] : [],
     ...isControlDown ? [tablesCannotChange] : [],
@@ -81,7 +87,7 @@ function isOfIndex({ table }: PartitionView): boolean {
 
 /** Returns whether every quorum of the partition includes one of these nodes. */
 function needsOneOf({ replicas, impaired = [], voters }: PartitionView, nodes: readonly string[]): boolean {
-  const affected = replicas.filter(({ node }) => nodes.includes(node));
-  const missing = impaired.filter(({ node, state }) => state !== "lagging" && !nodes.includes(node));
+  const affected = replicas.map(({ node }) => node).filter((node) => nodes.includes(node));
+  const missing = impaired.filter(({ node, state }) => state !== "lagging" && !affected.includes(node));
   return affected.length > 0 && voters - affected.length - missing.length <= voters / 2;
 }

@@ -17,6 +17,8 @@ export interface PeerReport {
   readonly isRouter: boolean;
   /** False for a process that has just started and is still connecting. */
   readonly isSettled: boolean;
+  /** Returns whether it may still be reopening a connection that was lost this long ago, because it was down. */
+  readonly isReconnecting: (lostMs: number) => boolean;
   /** Its response to GET /status. */
   readonly body: unknown;
 }
@@ -30,6 +32,8 @@ export interface Cuts {
   isRelayed(one: string, other: string): boolean;
   /** Returns whether a process exchanges messages with a node outside its zone, directly or through a relay. */
   reachesOtherZone(name: string): boolean;
+  /** Returns whether any process has just received a message from this one, which need not have a report. */
+  isHeard(name: string): boolean;
   /** The connections that have failed, without those that a process itself blocks for an injected partition. */
   readonly broken: readonly BrokenLink[];
 }
@@ -90,6 +94,11 @@ class Links implements Cuts {
     return this.#relayed.has(`${one} ${other}`);
   }
 
+  isHeard(name: string): boolean {
+    return [...this.#byName.values()].map(({ peers }) => peers.get(name))
+      .some((peer) => peer?.state === "connected" && !peer.isIdle);
+  }
+
   reachesOtherZone(name: string): boolean {
     return this.#outsideZoneOf(name).some((other) =>
       !other.isRouter && (this.#link(name, other.name) === "whole" || this.isRelayed(name, other.name)));
@@ -100,11 +109,19 @@ class Links implements Cuts {
     // A relay to a zone shows that the zone is not about to turn out isolated.
     const hasRelayTo = (zone: string | null): boolean =>
       links.some((other) => other.zone === zone && this.isRelayed(name, other.name));
-    const cut = links.filter(({ link }) => isBroken(link)).filter((other) => this.#isolated.has(name) ||
+    const broken = links.filter((other) => isBroken(other.link) && !this.#isReopening(name, other.name));
+    const cut = broken.filter((other) => this.#isolated.has(name) ||
       (!this.#isolated.has(other.name) && (other.link === "cut" || hasRelayTo(other.zone))));
     const isWhole = (zone: string | null): boolean => zone === null || zone === this.#zoneOf(name) ||
       links.some((other) => other.zone === zone && other.link === "whole");
     return [...new Set(cut.map((other) => (isWhole(other.zone) ? other.name : other.zone as string)))].toSorted();
+  }
+
+  #isReopening(one: string, other: string): boolean {
+    const ends = this.#endsOf(one, other);
+    if (ends.some(({ state }) => state === "cut")) return false;
+    const lostMs = Math.max(...ends.map((end) => end.lostMs));
+    return [one, other].some((name) => this.#byName.get(name)?.isReconnecting(lostMs));
   }
 
   #link(one: string, other: string): Link {
@@ -133,13 +150,16 @@ class Links implements Cuts {
 
   #isIsolated(name: string): boolean {
     const outside = this.#outsideZoneOf(name);
-    const linksTo = (others: readonly PeerReport[]) => others.map((other) => this.#reportedLink(name, other.name));
+    const linkTo = (other: PeerReport): Link => this.#reportedLink(name, other.name);
     // A router that reaches no node at all tells nothing about any of them.
     const routers = outside.filter((router) =>
       router.isRouter && this.#reports.some((node) => this.#reportedLink(router.name, node.name) === "whole"));
-    const [all, ofRouters] = [linksTo(outside), linksTo(routers)];
+    const ofRouters = routers.map(linkTo);
     if (ofRouters.includes("whole")) return false;
-    return ofRouters.some(isBroken) || all.filter(isBroken).length > all.filter((link) => link === "whole").length;
+    // Zones are counted, because the number of a zone's running nodes says nothing about the network.
+    const zonesWith = (isOfKind: (link: Link) => boolean): number =>
+      new Set(outside.filter((other) => isOfKind(linkTo(other))).map((other) => other.zone ?? other.name)).size;
+    return ofRouters.some(isBroken) || zonesWith(isBroken) > zonesWith((link) => link === "whole");
   }
 
   #endsOf(one: string, other: string): readonly Peer[] {

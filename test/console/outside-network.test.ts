@@ -12,6 +12,9 @@ import { ClusterLogger } from "@azimuth/console/health/cluster-logger.ts";
 import { FaultHistoryReader } from "@azimuth/console/fault-history.ts";
 import { OutsideFaultLog } from "@azimuth/console/outside-fault-log.ts";
 import { EndpointWatch } from "@azimuth/console/outside/endpoint-watch.ts";
+import { pictureOf } from "@azimuth/console/page/picture.js";
+import { linksOf, zoneState } from "@azimuth/console/page/topology.js";
+import { EventLog } from "@azimuth/console/event-log.ts";
 import { PartitionWatch } from "@azimuth/console/outside/partition-watch.ts";
 
 /** Breaks links from second 30 to second 60. The routers notice it after 3 s, and the nodes after 20 s. */
@@ -93,4 +96,55 @@ test("the log has one line for a death, a return, a degraded node and a wave of 
   logger.takeEvents([election(2_000, "node-2"), { kind: "health", sentence: "node-5 is degraded" } as ClusterEvent], 3_000);
   for (const now of [7_000, 9_000]) logger.takeEvents([], now);
   assert.deepEqual(lines, ["node-2 is down", "node-2 is back", "node-5 is degraded", "3 elections in 2 s"]);
+});
+
+const silence = (processes: readonly string[]) =>
+  ({ id: "1", cause: "no-response", processes, sentence: "It is silent", since: 0, ended: null, hasRestarted: false }) as const;
+
+test("the first connections of a node that returned between two distant polls are no partition", async () => {
+  const log = new OutsideFaultLog([]);
+  const watch = new PartitionWatch(log);
+  watch.observe(await modelStatus({ down: ["node-3"] }), []);
+  watch.observe(await modelStatus({ at: 4_000 }), []);
+  for (const at of [8_000, 11_000, 14_000]) watch.observe(await modelStatus({ at, broken: [["node-3", "az-2"]], lostMs: at - 7_000 }), []);
+  assert.deepEqual(log.faults, []);
+});
+
+test("a new console logs the return of a process that went down before its start", async () => {
+  const lines: unknown[] = [];
+  const logger = new ClusterLogger({ warn: (message, fields) => void lines.push([message, fields]) });
+  logger.observe(await modelStatus({ at: 20_000, down: ["router-3"] }), [silence(["router-3"])]);
+  logger.observe(await modelStatus({ at: 30_000 }), [{ ...silence(["router-3"]), ended: 30_000 }]);
+  assert.deepEqual(lines, [["router-3 is back", { after: "30 s" }]]);
+});
+
+test("a zone that only the console has lost is unknown, and neither its links nor its router are down", async () => {
+  const hidden = ["node-2", "node-5", "router-2"];
+  const [status, outsideFaults] = [await modelStatus({ hidden }), [silence(hidden)]];
+  const picture = pictureOf({ status, outsideFaults, faults: [], seenFaults: [], events: [], traffic: [], drill: null });
+  assert.deepEqual(picture.zones.map(zoneState), ["up", "unknown", "up"]);
+  assert.deepEqual(linksOf(picture).filter(({ state }) => state !== "up"), []);
+  assert.match(picture.summary.text, /3 did not respond in time/);
+  const logger = new ClusterLogger({ warn: (message) => assert.fail(message) });
+  logger.observe(await modelStatus({}), []);
+  logger.observe(status, outsideFaults);
+  const paused = await modelStatus({ hidden: ["router-2"], isIdle: true });
+  assert.equal(paused.routers[1]?.isReachedByNodes, undefined);
+});
+
+test("the event of a lost router says that its count of calls may be incomplete", async () => {
+  const traffic = () => ({ answered: 2, failed: 0, retries: 0, longestMs: 38 });
+  for (const [name, ending] of [["router-1", /lost at router-1 may be missing$/], ["node-1", /took 38 ms$/]] as const) {
+    const log = new EventLog();
+    log.observe({ status: await modelStatus({ at: 5_000, down: [name] }), faults: [], outsideFaults: [silence([name])], traffic });
+    assert.match(log.events[0]!.sentence, ending);
+  }
+});
+
+test("an injected fault of one link explains no other connection of its target", async () => {
+  const fault = { kind: "loss", target: "az-3", from: "az-1", percent: 100 } as const;
+  const injected = [{ id: "1", fault, processes: ["node-3", "node-6", "router-3"], since: 0, until: null }];
+  assert.deepEqual(await partitionsAfter({ broken: [["az-1", "az-3"]] }, injected), []);
+  assert.deepEqual(await partitionsAfter({ broken: [["az-1", "az-3"], ...isolated("node-2")] }, injected),
+    [["node-2 was cut off from az-1 and az-3", 30_000, 60_000]]);
 });

@@ -8,6 +8,7 @@ import { icon, stateLabel } from "./icon.js";
 import { markOf } from "./marks.js";
 import { instancesOf } from "./service-links.js";
 import { actionButton, openTarget, possibleActions } from "./target-dialog.js";
+import { rateText } from "./picture.js";
 import { linksOf, ownFaults, processState, zoneState } from "./topology.js";
 import { msText } from "./words.js";
 
@@ -16,7 +17,7 @@ import { msText } from "./words.js";
 /** @param {Picture} picture */
 export function drawDiagram(picture) {
   const links = linksOf(picture);
-  patch(byId("numbers"), ...trafficNumbers(picture.traffic));
+  patch(byId("numbers"), ...trafficNumbers(picture.traffic, picture.trafficReadAt));
   patch(byId("user-numbers"), ...userNumbers(picture));
   byId("users").hidden = byId("balancer").hidden = !picture.hasService;
   const targets = picture.zones.flatMap(instancesOf);
@@ -57,17 +58,16 @@ function userNumbers({ users, traffic }) {
   return trafficNumbers(seconds).slice(0, -1);
 }
 
-/** Builds the figures of the most recent traffic. @param {Picture["traffic"]} seconds */
-function trafficNumbers(seconds) {
+/** Builds the figures of the most recent traffic. @param {Picture["traffic"]} seconds @param {number} [readAt] */
+function trafficNumbers(seconds, readAt) {
   const sum = (/** @type {number} */ count, /** @type {"answered" | "failed" | "retries"} */ field) =>
     seconds.slice(-count).reduce((total, one) => total + one[field], 0);
   const longest = Math.max(0, ...seconds.slice(-5).map(({ p99Ms }) => p99Ms ?? 0));
   const [failed, retries] = [sum(60, "failed"), sum(60, "retries")];
-  const calls = (sum(5, "answered") + sum(5, "failed")) / 5;
   const number = (/** @type {string} */ value, /** @type {string} */ label, /** @type {string} */ kind) =>
     element("div", { class: kind }, element("dt", {}, label), element("dd", {}, value));
   return [
-    number(String(Number(calls.toFixed(calls < 10 ? 1 : 0))), "requests/s", ""),
+    number(rateText(seconds, readAt), "requests/s", ""),
     number(longest === 0 ? "–" : msText(longest), "p99 latency", ""),
     number(String(failed), "failed, 1 min", failed > 0 ? "bad" : ""),
     number(String(retries), "retried, 1 min", retries > 0 ? "warn" : ""),

@@ -109,7 +109,7 @@ function reportsCard(drills) {
     element("h2", {}, "Reports"),
     ...drills.map(reportRow),
     element("p", { key: "note", class: "quiet" }, drills.length === 0 ? "No drill has finished yet. " : "",
-      "The console keeps the last 20 reports until it restarts, including those of ",
+      "The console keeps the last 20 reports, including those of ",
       element("code", {}, "azimuth drill run"), "."));
 }
 

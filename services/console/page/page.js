@@ -56,8 +56,14 @@ const state = {
   offer: { drills: [], loads: [] },
 };
 let nextRefresh;
+/** A console that hangs gives no error, so the page marks its data as stale after this time, and waits on. */
+const staleMs = 8_000;
 
 async function refresh() {
+  const staleTimer = setTimeout(() => {
+    state.pollError = `no response within ${staleMs / 1_000} s`;
+    draw();
+  }, staleMs);
   try {
     if (state.faultKinds.length === 0) state.faultKinds = (await get("fault-kinds")).kinds;
     const [now] = await Promise.all([get("now"), pollTour()]);
@@ -67,6 +73,7 @@ async function refresh() {
   } catch (error) {
     state.pollError = error.message;
   } finally {
+    clearTimeout(staleTimer);
     clearTimeout(nextRefresh);
     nextRefresh = setTimeout(refresh, document.hidden ? refreshMs * 5 : refreshMs);
     draw();

@@ -47,9 +47,8 @@ export function pictureOf(now, earlier) {
 }
 
 /** @param {ClusterNow} now @param {Pick<ClusterStatus, "partitions">} [earlier] */
-function regionPictureOf(
-  { status, faults, seenFaults, outsideFaults, serviceFaults = [], events, traffic, drill, service }, earlier,
-) {
+function regionPictureOf(now, earlier) {
+  const { status, faults, seenFaults, outsideFaults, serviceFaults = [], events, traffic, drill, service } = now;
   const accents = new Map(status.zones.map((zone, index) => [zone.name, zoneColour(index)]));
   const accentByNode = new Map(status.nodes.map(({ name, zone }) => [name, accents.get(zone) ?? noAccent]));
   /** @param {string | null} node */
@@ -74,7 +73,7 @@ function regionPictureOf(
     at: status.at,
     cluster: status.cluster,
     endpoint: status.endpoint,
-    summary: summaryOf({ ...status, nodes }, underReplicated),
+    summary: summaryOf({ ...status, nodes, routers }, underReplicated),
     failedUsers,
     /** Whether a fault is active, a process is not running, a zone is cut off, or users fail. */
     isImpaired: faults.length + failedUsers > 0 || instances.some(({ state }) => state !== "running") ||
@@ -103,6 +102,7 @@ function regionPictureOf(
     tables,
     tableNames: status.tables.filter((name) => !name.startsWith("$")),
     faults, seenFaults, outsideFaults, serviceFaults, events, traffic, drill, users,
+    trafficReadAt: now.trafficReadAt,
     hasService: instances.length > 0,
     accentOf,
   };
@@ -117,7 +117,8 @@ function regionPictureOf(
 function withSilence(one, at, gone) {
   const isYoung = one.since !== null && at - one.since < startMsMax;
   const isRefused = one.problem === "ECONNREFUSED";
-  const isGone = isRefused || (gone.includes(one.name) && !("isReachedByRouters" in one));
+  const isReached = "isReachedByRouters" in one || "isReachedByNodes" in one;
+  const isGone = isRefused || (gone.includes(one.name) && !isReached);
   const isLate = (one.state === "silent" || one.state === "unreachable") && !isGone;
   return { ...one, isLate, isStarting: one.state === "silent" && isRefused && isYoung };
 }
@@ -172,4 +173,16 @@ export function filterTables(tables, text) {
 function isAboutUnreachable(problem, processes) {
   const host = /^The agent at ([^.:]+)\S* does not respond/.exec(problem)?.[1];
   return processes.some(({ name, state }) => name === host && state === "unreachable");
+}
+
+/**
+ * Returns the calls per second of the last five seconds. It omits those whose records have not been read, which would
+ * seem to have had no calls.
+ * @param {readonly { from: number, answered: number, failed: number }[]} seconds
+ */
+export function rateText(seconds, readAt = Infinity) {
+  const read = seconds.slice(-5).filter(({ from }) => from + 1_000 <= readAt);
+  if (read.length === 0) return "–";
+  const rate = read.reduce((sum, { answered, failed }) => sum + answered + failed, 0) / read.length;
+  return String(Number(rate.toFixed(rate < 10 ? 1 : 0)));
 }

@@ -4,6 +4,7 @@ import { plural } from "./words.js";
 
 /** @typedef {import("@azimuth/operator/cluster-status.ts").ClusterStatus} ClusterStatus */
 /** @typedef {import("@azimuth/operator/cluster-status.ts").NodeView & { isLate: boolean }} ShownNode */
+/** @typedef {ClusterStatus["routers"][number] & { isLate: boolean }} ShownRouter */
 /** @typedef {{ text: string, severity: "good" | "warn" | "bad" }} Summary */
 
 const listFormat = new Intl.ListFormat("en-GB");
@@ -41,7 +42,7 @@ export function summaryOfRegions(regions, links) {
 }
 
 /**
- * @param {Omit<ClusterStatus, "nodes"> & { nodes: readonly ShownNode[] }} status
+ * @param {Omit<ClusterStatus, "nodes" | "routers"> & { nodes: ShownNode[], routers: ShownRouter[] }} status
  * @param {number} underReplicated the number of partitions that lack a current replica
  * @returns {Summary}
  */
@@ -50,7 +51,8 @@ export function summaryOf(status, underReplicated) {
   const [upNodes, upRouters] = [nodes, routers].map((all) => all.filter(({ state }) => state === "running").length);
   const late = nodes.filter(({ isLate }) => isLate).length;
   const ofRouters = upRouters < routers.length ? ` and ${upRouters} of ${plural(routers.length, "router")}` : "";
-  const flaws = [...(late > 0 ? [`${late} did not respond in time`] : []), ...flawsOf(status)];
+  const allLate = late + routers.filter(({ isLate }) => isLate).length;
+  const flaws = [...(allLate > 0 ? [`${allLate} did not respond in time`] : []), ...flawsOf(status)];
   const running = [`${upNodes} of ${nodes.length} nodes${ofRouters} are running`, ...flaws].join(", ");
   const leaderless = partitions.filter((partition) => partition.leader === null).length;
   const { length } = partitions;

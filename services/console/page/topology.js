@@ -23,7 +23,7 @@ export function linksOf({ zones, routers, faults }) {
 
 /** @param {Side} one @param {Side} other @param {Picture["faults"]} active @returns {Link} */
 function linkOf(one, other, active) {
-  const running = (/** @type {Side} */ side) => side.members.filter(({ state }) => state === "running");
+  const running = (/** @type {Side} */ side) => side.members.filter(({ state, isLate }) => state === "running" || isLate);
   // The balancer sends nothing to a router that is not ready, so its links carry no request.
   const ready = running(one).filter((member) => !("isReady" in member) || member.isReady);
   const pairs = (ready.length > 0 ? ready : running(one)).flatMap((left) => running(other).map((right) => {
@@ -67,6 +67,8 @@ export function zoneState({ state, members, cutOffFrom }) {
     if (members.some((node) => node.isLate)) return "unknown";
     return members.some((node) => node.isStarting) ? "starting" : "down";
   }
+  const isWhole = members.every((node) => node.isLate || (node.state === "running" && node.cutOffFrom.length === 0));
+  if (isWhole && members.some((node) => node.isLate)) return "unknown";
   return state === "degraded" && cutOffFrom.length > 0 ? "partly cut off" : state;
 }
 

@@ -41,6 +41,8 @@ export interface ClusterNow {
   readonly events: readonly LoggedEvent[];
   /** The traffic statistics for each second. */
   readonly traffic: readonly TrafficSecond[];
+  /** The time up to which the records of all running routers have been read. Later seconds are incomplete. */
+  readonly trafficReadAt?: number;
   /** The running drill (a chaos experiment), or the last one. */
   readonly drill: DrillView | null;
   /** The user's service, if a drill or Compose runs one in the zones. */
@@ -113,6 +115,7 @@ export class ClusterWatch {
   #readingTraffic: Promise<void> | undefined;
   /** The routers that ran in the last status, so that a poll does not wait for one that is down. */
   #runningRouters: readonly string[] | undefined;
+  readonly #readAtByRouter = new Map<string, number>();
   /** The nodes that did not run in the last status, for the same reason. */
   #downNodes: readonly string[] = [];
   #readingEvents: Promise<void> | undefined;
@@ -213,11 +216,17 @@ export class ClusterWatch {
     const isShown = ({ ended }: Pick<SeenFault, "ended">): boolean => ended === null || ended >= shownSince;
     return {
       status: this.#withAvailability(status, changes.active),
+      trafficReadAt: this.#trafficReadAt(status),
       traffic, drill: this.#deps.drill(), service: this.service.now(runner !== undefined), runner,
       faults: changes.active.map((fault) => ({ ...fault, sentence: describeFault(fault.fault) })),
       seenFaults: this.log.faults.filter(isShown), outsideFaults: this.#deps.hosts.faults.filter(isShown),
       serviceFaults: this.serviceFaults.poll().filter(isShown), events: this.#newestEvents(),
     };
+  }
+
+  #trafficReadAt({ routers }: ClusterStatus): number {
+    const serving = routers.filter(({ state, isReachedByNodes }) => state === "running" || isReachedByNodes);
+    return Math.min(this.#deps.clock.wallNow(), ...serving.map(({ name }) => this.#readAtByRouter.get(name) ?? 0));
   }
 
   #withAvailability(status: ClusterStatus, faults: readonly CurrentFault[]): ClusterStatus {
@@ -272,7 +281,10 @@ export class ClusterWatch {
       const sentAt = clock.wallNow();
       const replies = await collectBriefRequests(fetchJson, { ...this.#sources, routers }, this.traffic.after);
       const receivedAt = clock.wallNow();
-      for (const reply of replies) this.traffic.take(reply, receivedAt, sentAt);
+      for (const reply of replies) {
+        this.traffic.take(reply, receivedAt, sentAt);
+        this.#readAtByRouter.set(reply.router, sentAt);
+      }
       const counts = replies.map(({ requests, successes = [] }) =>
         successes.reduce((sum, { agesMs }) => sum + agesMs.length, requests.length));
       for (const count of counts) this.#requestCount += count;

@@ -6,6 +6,7 @@ import type { ClusterEvent } from "@azimuth/cluster/events/cluster-event.ts";
 import type { CurrentFault, FaultKind } from "@azimuth/faults/fault.ts";
 import { describeFault } from "@azimuth/faults/fault-names.ts";
 import type { EndedFault } from "@azimuth/operator/agent-commands.ts";
+import { requestDeadlineMs } from "@azimuth/operator/availability/impairment.ts";
 import type { ClusterStatus, NodeState, ProcessView } from "@azimuth/operator/cluster-status.ts";
 import { stopsProcesses, type OutsideFault } from "@azimuth/faults/outside-fault.ts";
 import { isInstanceName } from "@azimuth/zonal-service/instances/placement.ts";
@@ -273,7 +274,7 @@ export class EventLog {
     this.noteEnded({ sentence: describeFault(fault), since, ended });
   }
 
-  #followIncidents({ at, partitions }: ClusterStatus, traffic: Observation["traffic"]): void {
+  #followIncidents({ at, partitions, routers }: ClusterStatus, traffic: Observation["traffic"]): void {
     const leaderless = partitions.filter(({ leader }) => leader === null).length;
     this.#incidents = this.#incidents.filter((incident) => {
       const { event, begun, since, seen, failover } = incident;
@@ -287,7 +288,15 @@ export class EventLog {
         return at - since < failoverTimeoutMs;
       }
       const until = since + tookMs + trafficAfterMs;
-      if (at >= until) event.sentence += trafficText(traffic(since, until), until - since);
+      const calls = at >= until ? trafficText(traffic(since, until), until - since) : "";
+      event.sentence += calls;
+      // A call is counted when it ends, so those that hang fail only after the period.
+      const later = traffic(since, until + requestDeadlineMs).failed - traffic(since, until).failed;
+      if (calls !== "" && later > 0) event.sentence += `; ${later} failed in the next ${requestDeadlineMs / 1_000} s`;
+      const lost = routers.map(({ name }) => name).filter((name) => incident.processes.includes(name));
+      if (calls !== "" && failover !== "none" && lost.length > 0) {
+        event.sentence += `; calls that were lost at ${listOf(lost)} may be missing`;
+      }
       return at < until + retriesMs;
     });
   }

@@ -167,3 +167,10 @@ test("a fault that a drill ends by giving it a new duration is one fault", async
     { agents: ["127.0.0.1:1"], timeoutMs: 1 } as never);
   assert.deepEqual((await reader.poll()).ended, [part(1_000, 4_001), part(5_000, 6_000)]);
 });
+
+test("a fault's event includes the calls that hung, and failed only after its first seconds", () => {
+  const log = new EventLog();
+  const traffic = (_: number, to: number) => ({ answered: 8, failed: to >= 15_000 ? 20 : 0, retries: 0, longestMs: 300 });
+  log.observe({ status: status(21_000, ["node-1"]), faults: [current({ kind: "pause", target: "az-2" }, 10_000, ["node-2"])], traffic });
+  assert.match(sentences(log)[0]!, /none of 8 calls failed, .*; 20 failed in the next 5 s$/);
+});

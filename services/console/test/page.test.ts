@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, test, type TestContext } from "node:test";
-import type { Browser, Page } from "playwright-core";
+import type { Browser, Page, Route } from "playwright-core";
 import type { CurrentFault, FaultSpec } from "@azimuth/faults/fault.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
@@ -388,4 +388,16 @@ test("the picture of partitions over time is read with the arrow keys, from befo
   await page.click("text=Show as a table");
   assert.deepEqual(await page.locator("#heat-table tbody th").allTextContents(), ["1", "2"]);
   assert.deepEqual(errors, []);
+});
+
+test("the page marks its data as stale while the console hangs", needsBrowser, async (context) => {
+  const { page } = await openPage(context);
+  await page.clock.install();
+  await page.reload();
+  await page.waitForSelector(".zone");
+  const held = await new Promise<Route>((resolve) => void page.route("**/api/now", resolve, { times: 1 }));
+  await page.clock.fastForward(8_000);
+  assert.match(await page.textContent("#summary") ?? "", /^The console does not respond \(no response within 8 s\)/);
+  await held.continue();
+  await page.waitForSelector("body:not(.is-stale)");
 });

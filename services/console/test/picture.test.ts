@@ -4,7 +4,7 @@ import { test } from "node:test";
 import type { Fault } from "@azimuth/faults/fault.ts";
 import type { OutsideFault } from "@azimuth/faults/outside-fault.ts";
 import type { ClusterStatus, NodeState, PartitionView, ReplicaView } from "@azimuth/operator/cluster-status.ts";
-import { filterTables, pictureOf } from "../page/picture.js";
+import { filterTables, pictureOf, rateText } from "../page/picture.js";
 import { linksOf, zoneState } from "../page/topology.js";
 
 function partition(group: number, table: string | null, leader: string | null, items = 10): PartitionView {
@@ -129,4 +129,9 @@ test("a silent agent is listed as a problem only if the diagram does not show it
   const seen = now(shop, ["running", "unreachable", "running"]);
   const problems = ["node-1:7300", "node-2:7300"].map((agent) => `The agent at ${agent} does not respond: ECONNREFUSED.`);
   assert.deepEqual(pictureOf({ ...seen, status: { ...seen.status, problems } }).problems, problems.slice(0, 1));
+});
+
+test("the rate of requests omits the seconds whose records have not been read", () => {
+  const seconds = [7, 7, 2, 0, 0].map((answered, index) => ({ from: index * 1_000, answered, failed: 0 }));
+  assert.deepEqual([0, 2_300, 5_000].map((readAt) => rateText(seconds, readAt)), ["–", "7", "3.2"]);
 });

@@ -73,6 +73,10 @@ export class ClusterLogger {
         this.#log.warn(`${name} is down`, { reason });
       }
     }
+    if (known === undefined && (fault?.ended === null || state === "killed" || state === "paused")) {
+      // It went down before this console started, so only its return is news.
+      this.#knownByName.set(name, { since, downAt: fault?.since ?? since ?? at });
+    }
     if (state !== "running") return;
     if (known?.downAt !== undefined) this.#log.warn(`${name} is back`, { after: durationText(at - known.downAt) });
     this.#knownByName.set(name, { since });
@@ -92,7 +96,7 @@ export class ClusterLogger {
 /** A process that has only missed a poll is not down. */
 function downReason(process: ProcessView | NodeView, fault: OutsideFault | undefined): string | undefined {
   const { state, problem } = process;
-  if (state === "running" || "isReachedByRouters" in process) return undefined;
+  if (state === "running" || "isReachedByRouters" in process || "isReachedByNodes" in process) return undefined;
   if (state === "exited") return `it ${problem}`;
   if (fault?.ended === null) return fault.sentence;
   return state === "silent" || state === "unreachable" ? undefined : `it is ${state}`;

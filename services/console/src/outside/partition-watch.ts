@@ -7,14 +7,13 @@ import type { CurrentFault } from "@azimuth/faults/fault.ts";
 import { isNetworkFault } from "@azimuth/faults/fault-names.ts";
 import type { OutsideFault } from "@azimuth/faults/outside-fault.ts";
 import type { BrokenLink, ClusterStatus } from "@azimuth/operator/cluster-status.ts";
+import { reconnectMsMax } from "@azimuth/operator/status/absences.ts";
 import { defaultTransportLimits } from "@azimuth/rpc/limits.ts";
 import type { OutsideFaultLog } from "../outside-fault-log.ts";
 import { explainLinks, type Ends, type Place } from "./explain-links.ts";
 
 /** A status makes a process reopen its lost connections, so one that is merely unused is open again by then. */
 const confirmationMs = 1_500;
-/** The time that a process may need to reconnect, with a name lookup and a connection attempt that both time out. */
-const reconnectMsMax = 15_000;
 /** The largest difference between the starts of the parts of one fault. */
 const togetherMs = 5_000;
 const { silenceMsMax } = defaultTransportLimits;
@@ -24,6 +23,10 @@ export class PartitionWatch {
   readonly #linksById = new Map<string, readonly Ends[]>();
   /** The last time at which another fault explained the lost connections of each process. */
   readonly #excusedAtByName = new Map<string, number>();
+  /** The same for single connections, which an injected fault between two sides explains. */
+  readonly #excusedAtByLink = new Map<string, number>();
+  /** The processes that did not run in the last status. They may have returned only just before the next one. */
+  #down: readonly string[] = [];
   /** The time of the first status that had each of the broken connections. */
   #seenAtByLink = new Map<string, number>();
 
@@ -60,16 +63,28 @@ export class PartitionWatch {
   }
 
   #noteExcuses({ at, nodes, routers }: ClusterStatus, injected: readonly CurrentFault[]): void {
-    const targets = injected.filter(({ fault }) => isNetworkFault(fault.kind)).flatMap(({ processes }) => processes);
-    for (const { name, state, since } of [...nodes, ...routers]) {
-      const isExcused = state !== "running" || targets.includes(name) || this.#log.causeOf(name) !== undefined;
+    const targets: string[] = [];
+    for (const { fault, processes } of injected.filter((active) => isNetworkFault(active.fault.kind))) {
+      const from = "from" in fault ? fault.from : undefined;
+      const otherSide = [...nodes, ...routers].filter(({ name, zone }) => name === from || zone === from);
+      if (otherSide.length === 0) targets.push(...processes);
+      for (const { name } of otherSide) {
+        for (const target of processes) this.#excusedAtByLink.set([name, target].toSorted().join(), at);
+      }
+    }
+    const down = [...nodes, ...routers].filter(({ state }) => state !== "running").map(({ name }) => name);
+    const excused = [...targets, ...down, ...this.#down];
+    this.#down = down;
+    for (const { name, since } of [...nodes, ...routers]) {
+      const isExcused = excused.includes(name) || this.#log.causeOf(name) !== undefined;
       const known = this.#excusedAtByName.get(name) ?? at;
       this.#excusedAtByName.set(name, isExcused ? at : Math.max(known, since ?? -Infinity));
     }
   }
 
   #isExcused({ ends, lostMs }: BrokenLink, at: number): boolean {
-    const excusedAt = Math.max(...ends.map((name) => this.#excusedAtByName.get(name) ?? -Infinity));
+    const ofLink = this.#excusedAtByLink.get(ends.toSorted().join()) ?? -Infinity;
+    const excusedAt = Math.max(ofLink, ...ends.map((name) => this.#excusedAtByName.get(name) ?? -Infinity));
     return at - lostMs <= excusedAt + 2 * silenceMsMax && at < excusedAt + reconnectMsMax;
   }
 

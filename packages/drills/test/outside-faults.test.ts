@@ -156,7 +156,7 @@ test("an outage of writes is reported although reads succeed, and not again if t
   const fault = { down: ["node-1"], from: 3_000, to: 6_000 };
   const isDuring = (ms: number): boolean => ms >= fault.from && ms < fault.to;
   const ofWrites = await run({ ...fault, failsAt: (ms) => isDuring(ms) && (ms + 10) % 200 === 0 });
-  assert.deepEqual([ofWrites.stats.outages, ofWrites.stats.writeOutages?.map(({ ms }) => ms)], [[], [3_005]]);
-  assert.match(ofWrites.text, /No write to the table Things succeeded for 3 s, 3\.2 s after the start\./);
+  assert.deepEqual([ofWrites.stats.outages, ofWrites.stats.writeOutages?.map(({ ms }) => ms)], [[], [2_805]]);
+  assert.match(ofWrites.text, /No write to the table Things succeeded for 2\.8 s, 3\.2 s after the start\./);
   assert.equal((await run({ ...fault, failsAt: isDuring })).stats.writeOutages, undefined);
 });

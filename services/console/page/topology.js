@@ -23,7 +23,8 @@ export function linksOf({ zones, routers, faults }) {
 
 /** @param {Side} one @param {Side} other @param {Picture["faults"]} active @returns {Link} */
 function linkOf(one, other, active) {
-  const running = (/** @type {Side} */ side) => side.members.filter(({ state, isLate }) => state === "running" || isLate);
+  const running = (/** @type {Side} */ side) =>
+    side.members.filter(({ state, isLate }) => state === "running" || isLate);
   // The balancer sends nothing to a router that is not ready, so its links carry no request.
   const ready = running(one).filter((member) => !("isReady" in member) || member.isReady);
   const pairs = (ready.length > 0 ? ready : running(one)).flatMap((left) => running(other).map((right) => {

@@ -108,8 +108,16 @@ export function findOutages(calls: readonly Call[], unserved: readonly Silence[]
 /** Returns the outages of writes that are at least `quietMs` longer than the outage of their table. */
 function findWriteOutages(calls: readonly Call[], outages: readonly Outage[]): readonly Outage[] {
   const outageMsByTable = new Map(outages.map(({ table, ms }) => [table, ms]));
-  return findOutages(calls.filter(({ operation }) => writing.test(operation)), [])
-    .filter(({ table, ms }) => ms >= (outageMsByTable.get(table) ?? 0) + quietMs);
+  const writes = calls.filter(({ operation }) => writing.test(operation));
+  const affected = writes.filter(({ outcome, began, ended }) => outcome === "failed" || ended - began >= outageMsMin);
+  // Writes can be rare, so the time after the last one that failed or waited does not count.
+  const observed = findOutages(writes, []).map(({ table, ms, since }) => {
+    const last = affected.filter(({ tables, began }) => tables.includes(table) && began < since + ms)
+      .reduce((latest, { ended }) => Math.max(latest, ended), since);
+    return { table, ms: Math.min(ms, last - since), since };
+  });
+  return observed.filter(({ table, ms }) => ms >= (outageMsByTable.get(table) ?? 0) + quietMs)
+    .sort((one, other) => other.ms - one.ms);
 }
 
 function longestOutage(

@@ -54,6 +54,26 @@ test("a leader hands over before a stop or a restart", async () => {
   }
 });
 
+test("a leader without power breaks no connection, and its followers wait for their timeout", async () => {
+  const target = await healthyLeader();
+  const nodeIn = ({ nodes }: ClusterStatus) => nodes.find(({ name }) => name === target)!;
+  await cluster.fault({ kind: "kill", target, silent: true });
+  const { state, problem } = nodeIn(await writeUntil((status) => leaderIn(status) !== target));
+  assert.deepEqual([state, problem], ["killed", "has no power"]);
+  await untilEvent(`${target} loses power`);
+  await untilEvent(`of Items in term \\d+ because no heartbeat of the previous leader, ${target},`);
+  await healthyLeader();
+});
+
+test("a shifted router closes each connection after its response, and keeps serving", async () => {
+  const connection = async () => (await fetch(`${cluster.endpoint}/health`)).headers.get("connection");
+  await cluster.fault({ kind: "shift", target: "router-1" });
+  assert.equal(await connection(), "close");
+  await put();
+  await cluster.heal();
+  assert.equal(await connection(), "keep-alive");
+});
+
 test("a router that is cut from a leader writes through another node", async () => {
   const target = await healthyLeader();
   await cluster.fault({ kind: "cut", target, from: "router-1" });

@@ -34,6 +34,8 @@ interface Stream {
   acknowledged: number;
   /** Whether an engine read or a rate-limit pause is in progress. */
   waiting: boolean;
+  /** Whether the state machine is reading from `engine`. It reads in several steps, and cannot be interrupted. */
+  isReadingState: boolean;
   complete: boolean;
   closed: boolean;
   progressAt: number;
@@ -79,6 +81,7 @@ export class SnapshotSender {
       sent: 0,
       acknowledged: -1,
       waiting: true,
+      isReadingState: false,
       complete: false,
       closed: false,
       progressAt: this.#context.clock.now(),
@@ -92,9 +95,11 @@ export class SnapshotSender {
       const admitted = meta !== undefined && membersOf(meta.config).includes(stream.to);
       if (!admitted) return this.#finish(stream, false);
       stream.waiting = true;
+      stream.isReadingState = true;
       group.machine.stateIn(stream.engine, ({ ranges, extent }) => {
         stream.waiting = false;
-        if (stream.closed) return;
+        stream.isReadingState = false;
+        if (stream.closed) return stream.engine.close();
         stream.header = { ...meta, extent };
         stream.ranges = [...ranges];
         this.#sendChunk(stream, [], false);
@@ -207,7 +212,7 @@ export class SnapshotSender {
     stream.closed = true;
     this.#streams.delete(stream.id);
     stream.iterator?.close();
-    stream.engine.close();
+    if (!stream.isReadingState) stream.engine.close();
     const { counters, log } = this.#context;
     if (!installed) {
       counters.snapshotsFailed++;

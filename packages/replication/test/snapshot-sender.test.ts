@@ -79,3 +79,25 @@ test("an aborted snapshot leaves nothing open in the engine", () => {
   reply("refused");
   assert.equal(open, 0);
 });
+
+test("a snapshot that is aborted between two reads of its state machine is closed after the last", () => {
+  const clock = new VirtualClock();
+  const engine = createMemoryEngine({ clock });
+  const [from, to] = [replicaIdOf(0, 1), replicaIdOf(0, 2)];
+  const applied = encodeAppliedState({ index: 5, term: 3, config: { ...emptyConfig, voters: [from, to] } });
+  engine.write([{ kind: "put", key: appliedKey(7), value: applied }], () => {});
+  clock.advance(1);
+  const snapshot = engine.snapshot();
+  const sender = new SnapshotSender({
+    node: 1, clock, random: createSeededRandom(1), log: silentLogger, engine: { snapshot: () => snapshot },
+    limits: defaultReplicationLimits, counters: newCounters(), send: () => assert.fail("a chunk was sent"),
+  } as unknown as HostContext);
+  const stateIn = (reader: EngineSnapshot, done: (state: object) => void): void => {
+    reader.get([utf8("x")], () => reader.get([utf8("y")], () => done({ ranges: [], extent: "" })));
+    sender.sweep(2);
+  };
+  const group = { id: 7, replica: from, incarnation: 0, leads: true, raft: { term: 3 }, machine: { stateIn } };
+  sender.start(group as unknown as Group, { type: "snapshot", to, term: 3 } as Message);
+  clock.advance(1);
+  assert.throws(() => snapshot.get([utf8("x")], () => {}), /closed/);
+});

@@ -26,7 +26,7 @@ test("invalid numbers are rejected", () => {
 });
 
 test("unknown names are rejected, and the message lists the valid ones", () => {
-  rejected("--scenario nope", /no "nope"; there are swarm, calm, .*mrsc-witness, global-key-splits$/);
+  rejected("--scenario nope", /no "nope"; there are swarm, calm, .*mrsc-witness, global-repair, global-key-splits$/);
   rejected("--scenario toString", /no "toString"/);
   rejected("--workloads nope", /no "nope"; there are registers, /);
   rejected("--workloads bank,", /no ""/);

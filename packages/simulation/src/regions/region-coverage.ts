@@ -4,7 +4,7 @@ import { globalBuggifySites } from "../faults/seeded-buggify.ts";
 import { globalKeySplitScenario } from "../key-splits/key-split-options.ts";
 import { keySplitProbes } from "../key-splits/key-splits.ts";
 import { regionFaultKinds } from "./region-nemesis.ts";
-import { regionScenarios, zoneFaultKinds } from "./region-options.ts";
+import { globalRepairScenario, regionScenarios, repairFaultKinds, zoneFaultKinds } from "./region-options.ts";
 
 const inBothModes = [
   "a read returned a write of another region",
@@ -43,5 +43,6 @@ export function expectedInRegions(scenario: string): { probes: readonly string[]
   const sites = scenario === "regions" ? globalBuggifySites : [];
   const ofKeys = scenario === globalKeySplitScenario ? Object.values(keySplitProbes) : [];
   const probes = [...new Set([...inBothModes, ...ofModes, ...sites, ...ofKeys])];
-  return { probes, faults: [...zoneFaultKinds, ...regionFaultKinds] };
+  const ofRepair = scenario === globalRepairScenario ? [...new Set(repairFaultKinds), "gray-failure"] : [];
+  return { probes, faults: [...zoneFaultKinds, ...regionFaultKinds, ...ofRepair] };
 }

@@ -4,6 +4,7 @@ import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { FaultPlan } from "../faults/fault-plan.ts";
 import type { Undo } from "../faults/holds.ts";
+import { randomGrayFailure } from "./gray-failures.ts";
 import type { MultiRegionWorld } from "./multi-region-world.ts";
 import { calmWire, type WireConditions } from "./region-network.ts";
 
@@ -13,7 +14,7 @@ export const regionFaultKinds = [
   "region-clock-drift",
 ] as const;
 
-type RegionFaultKind = (typeof regionFaultKinds)[number];
+type RegionFaultKind = (typeof regionFaultKinds)[number] | "gray-failure";
 export type OutageKind = Extract<RegionFaultKind, "kill-region" | "pause-region" | "cut-region" | "cut-link">;
 
 export interface RegionFaultPlan extends Omit<FaultPlan, "kinds" | "turnoverMeanMs"> {
@@ -82,6 +83,7 @@ export class RegionNemesis {
     };
     const eitherOrBoth = random.chance(0.5) ? { target, from } : { target };
     switch (kind) {
+      case "gray-failure": return inject(randomGrayFailure(random, target));
       case "kill-region": return inject({ kind: "kill", target });
       case "pause-region": return inject({ kind: "pause", target });
       case "cut-region": return inject({ kind: "cut", target });

@@ -1,13 +1,18 @@
 // Generates the options of a run with three regions from its seed: the kind of global table, the distances, the faults
 // inside and between the regions, and the load. As in a single region (random-options.ts), each run has a random subset
 // of everything. The clusters are small, because their own limits are explored by the other scenarios.
+import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { MembershipPlan } from "@azimuth/workloads/global/replicated-items.ts";
 import type { FaultKind, FaultPlan } from "../faults/fault-plan.ts";
 import { globalKeySplitScenario, randomKeySplitPlan, type KeySplitPlan } from "../key-splits/key-split-options.ts";
+import { randomGrayFailure } from "./gray-failures.ts";
 import { regionFaultKinds, type OutageKind, type RegionFaultPlan } from "./region-nemesis.ts";
 
 type Mode = "mrec" | "mrsc" | "mrsc-witness";
+
+/** The scenario in which the regions also lose disks, gain nodes and have gray failures. */
+export const globalRepairScenario = "global-repair";
 
 /** The scenarios with several regions, and the kinds of global table from which a seed chooses. */
 export const regionScenarios: Readonly<Record<string, readonly Mode[]>> = {
@@ -15,14 +20,17 @@ export const regionScenarios: Readonly<Record<string, readonly Mode[]>> = {
   mrec: ["mrec"],
   mrsc: ["mrsc"],
   "mrsc-witness": ["mrsc-witness"],
+  [globalRepairScenario]: ["mrec", "mrec", "mrsc", "mrsc-witness"],
   [globalKeySplitScenario]: ["mrec", "mrec", "mrsc", "mrsc-witness"],
 };
 
-/** The faults inside a region. Those that destroy data or change the set of nodes are left to the other scenarios. */
+/** The faults inside a region. Those that destroy data or change the set of nodes are in `repairFaultKinds`. */
 export const zoneFaultKinds: readonly FaultKind[] = [
   "kill-node", "kill-zone", "kill-router", "pause", "cut-zone", "loss", "lost-responses", "slow-disk", "clock-jump",
   "clock-drift", "control-outage",
 ];
+
+export const repairFaultKinds: readonly FaultKind[] = ["lose-disk", "lose-disk", "damage-log", "add-node"];
 
 export interface RegionOptions {
   readonly mode: Mode;
@@ -49,6 +57,8 @@ export interface RegionOptions {
   readonly outlastsTombstones: boolean;
   /** The splits within partition keys, which differ from region to region. */
   readonly keySplits?: KeySplitPlan;
+  /** The gray failures that last throughout the outage, one in each region. */
+  readonly grayFailures?: readonly FaultSpec[];
 }
 
 const regionSets = [["us-east-1", "us-east-2", "us-west-2"], ["us-east-1", "eu-west-1", "ap-northeast-1"]];
@@ -58,6 +68,21 @@ const callCounts = [250, 250, 500];
 const thinkMeanMsMin = 20;
 
 export function randomRegionOptions(random: Random, request: { scenario: string; loadMs: number }): RegionOptions {
+  const options = generate(random, request);
+  return request.scenario === globalRepairScenario ? withRepairs(options, random.split(globalRepairScenario)) : options;
+}
+
+function withRepairs(options: RegionOptions, random: Random): RegionOptions {
+  const { zoneFaults, regionFaults, regions } = options;
+  return {
+    ...options,
+    zoneFaults: { ...zoneFaults, kinds: [...zoneFaults.kinds.slice(0, 2), ...repairFaultKinds], pauseMeanMs: 2000 },
+    regionFaults: { ...regionFaults, kinds: [...regionFaults.kinds.slice(0, 2), "gray-failure"] },
+    grayFailures: regions.map((region) => randomGrayFailure(random, region)),
+  };
+}
+
+function generate(random: Random, request: { scenario: string; loadMs: number }): RegionOptions {
   const mode = random.split("mode").pick(regionScenarios[request.scenario] ?? []);
   const regions = random.shuffle(random.pick(regionSets));
   const skewMsMax = random.pick([0, 0, 50, 3000]);

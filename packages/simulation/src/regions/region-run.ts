@@ -11,7 +11,7 @@ import { untilReplicasAgree } from "@azimuth/workloads/global/replicas-agree.ts"
 import { ReplicatedItems } from "@azimuth/workloads/global/replicated-items.ts";
 import { callUntilKnown, type Workload, type WorkloadTime } from "@azimuth/workloads/workload.ts";
 import { checkCopies, waitForCopies } from "../checks/final-checks.ts";
-import { describeReplicas } from "../checks/health.ts";
+import { describeReplicas, isFullyReplicated } from "../checks/health.ts";
 import { Invariants } from "../checks/invariants.ts";
 import { within } from "../checks/within.ts";
 import { Nemesis } from "../faults/faults.ts";
@@ -38,6 +38,7 @@ export interface RegionRunRequest {
   readonly stopAtMs?: number | undefined;
 }
 
+const pollMs = 200;
 const setUpLimitMs = 60_000;
 /** The time within which a region must acknowledge a write and a strong read, when nothing prevents it. */
 const availabilityLimitMs = 30_000;
@@ -94,7 +95,9 @@ export class RegionRun {
     const { loadMs, stopAtMs = Infinity } = this.#request;
     await first.advance(Math.max(first.now(), Math.min(first.now() + loadMs, stopAtMs)));
     stopFaults();
+    await this.#beginGrayFailures();
     await this.#checkOutage();
+    this.#world.faults.endAll();
     this.#stopped = true;
     await this.#untilAvailable(this.#options.regions, "after all faults had ended");
     await within(first, livenessLimitMs, running, "the load did not end after all faults had ended");
@@ -150,6 +153,18 @@ export class RegionRun {
       setBuggifyDecider(undefined);
       for (const name of regions) heal(world.region(name));
     };
+  }
+
+  /** Waits until the lost replicas are replaced, because a group cannot spare a second one. */
+  async #beginGrayFailures(): Promise<void> {
+    const world = this.#world;
+    const { grayFailures, regions } = this.#options;
+    if (grayFailures === undefined) return;
+    const untilRepaired = async (name: string): Promise<void> => {
+      while (!isFullyReplicated(world.region(name), world.operator(name))) await world.first.sleep(pollMs);
+    };
+    await within(world.first, livenessLimitMs, Promise.all(regions.map(untilRepaired)), "replicas were not replaced");
+    for (const fault of grayFailures) world.faults.inject(fault);
   }
 
   /**

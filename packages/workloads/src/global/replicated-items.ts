@@ -103,7 +103,7 @@ export class ReplicatedItems {
   async checkAgreement(): Promise<boolean> {
     const { history, time } = this.#context;
     const isExpired = (item: Attributes): boolean =>
-      1000 * Number(item[expiryAttribute]?.N ?? Infinity) < time.wallNow() - time.clocksBehindMsMax();
+      1000 * Number(item[expiryAttribute]?.N ?? Infinity) < time.wallNow() - time.clocksBehindMs();
     const keys = new Set(history.events.flatMap(({ key }) => key ?? []));
     const reads = this.replicas.flatMap((region) =>
       [...keys].map((key) => ({ key, open: history.invoke(`${region}/final/${key}`, "read", null, key) })));

@@ -48,7 +48,72 @@ story("every second can be restored while each node's clock in turn is hours ahe
   for (const [text, second] of seconds) assert.deepEqual(await restored(shop, second), textsOf(text));
 });
 
+for (const node of nodes) {
+  story(`a restore lacks later deletes after ${node} returns from a pause with its clock behind`, async (shop) => {
+    await shop.call("UpdateContinuousBackups", withRecovery);
+    await shop.world.sleep(3000);
+    shop.world.clockOf(node)!.offsetMs = -25_000;
+    shop.world.pause(node);
+    await shop.write("kept");
+    await shop.world.sleep(20_000);
+    const second = Math.floor(shop.world.wallNow() / 1000);
+    await shop.world.sleep(4000);
+    shop.world.resume(node);
+    await shop.world.sleep(10_000);
+    await shop.write(undefined);
+    assert.deepEqual(await restored(shop, second), textsOf("kept"));
+  });
+}
+
+story("a clock that jumps while another node is down leaves every second restorable", async (shop) => {
+  await shop.call("UpdateContinuousBackups", withRecovery);
+  shop.world.crashNode("node-3");
+  const seconds = new Map([["before", await version(shop, "before")]]);
+  for (const node of ["node-1", "node-2"]) {
+    for (const hours of [-8, 8, 0]) {
+      setClocks(shop, [node], hours);
+      seconds.set(`${node} ${hours}`, await version(shop, `${node} ${hours}`));
+    }
+  }
+  shop.world.startAll();
+  for (const [text, second] of seconds) assert.deepEqual(await restored(shop, second), textsOf(text));
+});
+
+story("no single fast clock dates a transaction", async (shop) => {
+  await shop.call("UpdateContinuousBackups", withRecovery);
+  const operator = shop.world.startOperator();
+  for (const node of nodes) {
+    setClocks(shop, [node], 8);
+    await shop.world.sleep(1000);
+    for (const S of ids) await shop.call("TransactWriteItems", { TransactItems: [{ Put: { TableName, Item: { id: { S } } } }] });
+    setClocks(shop, [node], 0);
+    await shop.world.sleep(2000);
+  }
+  assert.deepEqual(operator.map().tables.find(({ name }) => name === TableName)!.recovery!.shifts ?? [], []);
+});
+
 for (const hours of [8, -8]) {
+  story(`the period in which only two clocks run, ${hours} hours apart, is rejected, and the other times are exact`, async (shop) => {
+    await shop.call("UpdateContinuousBackups", withRecovery);
+    const before = await version(shop, "before");
+    await shop.world.sleep(2000);
+    await version(shop, "checkpointed");
+    await shop.world.sleep(5000);
+    for (const node of nodes) shop.world.crashNode(node);
+    for (const node of ["node-1", "node-2"]) shop.world.startNode(node);
+    setClocks(shop, ["node-2"], hours);
+    const during = await version(shop, "during");
+    await assert.rejects(restored(shop, during), /clocks disagreed from \S+ until now/);
+    assert.deepEqual(await restored(shop), textsOf("during"));
+    shop.world.startAll();
+    await shop.world.sleep(3000);
+    const after = await version(shop, "after");
+    await version(shop, "last");
+    assert.deepEqual([await restored(shop, before), await restored(shop, after)], ["before", "after"].map(textsOf));
+    await assert.rejects(restored(shop, during), /clocks disagreed from \S+ until 2026/);
+    await assert.rejects(shop.export(TableName, { ExportTime: during }), /clocks disagreed/);
+  });
+
   story(`the times before and after all clocks were wrong by ${hours} hours can be restored`, async (shop) => {
     await shop.call("UpdateContinuousBackups", withRecovery);
     const before = await version(shop, "before");

@@ -25,7 +25,7 @@ import { nodeOfReplica, type ProposalResult, type ReplicationHost } from "@azimu
 import type { AppliedEntry, KeyRange, StateMachine, StoredState } from "@azimuth/replication/state-machine.ts";
 import type { Engine, EngineReader, WriteOperation } from "@azimuth/storage/engine.ts";
 import { controlRange } from "@azimuth/storage/keys/control-key.ts";
-import { createAutoadmin, type Autoadmin, type AutoadminOptions } from "./autoadmin/autoadmin.ts";
+import { createAutoadmin, type Autoadmin, type AutoadminDeps, type AutoadminOptions } from "./autoadmin/autoadmin.ts";
 import { controlGroup, type ClusterMap } from "@azimuth/cluster/map/cluster-map.ts";
 import type {
   ControlResponse, ControlCommand, ControlOutcome, ControlRequest, DrawCapacityCommand, RootKey,
@@ -52,6 +52,7 @@ import { withEvents } from "./decide/events.ts";
 
 export interface ControlPlaneDeps {
   readonly clock: Clock;
+  readonly agreedClock?: AutoadminDeps["agreedClock"];
   readonly random: Random;
   readonly log: Logger;
   readonly engine: Engine;
@@ -143,6 +144,7 @@ class GroupZero implements ControlPlane {
     this.#clockJumps = new ClockJumpWatch(deps.clock);
     this.#autoadmin = createAutoadmin({
       clock: deps.clock,
+      agreedClock: deps.agreedClock,
       log: deps.log,
       previousPeak: (owner) => this.#tokenBuckets.previousPeak(owner, deps.clock.now()),
       run: (command, done) => this.#runPlanned(command, done),

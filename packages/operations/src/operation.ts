@@ -179,6 +179,8 @@ export interface WriteContext {
   readonly table: TableDefinition;
   /** Milliseconds since 1970 at the leader. */
   readonly now: number;
+  /** The time of day on which the nodes agree. If absent, it is `now`. */
+  readonly agreedClock?: { wallNow(): number; isUndecided(): boolean } | undefined;
 }
 
 /** The result of a command, as plain data. `refused` (a serialised name) is an error, which `reply` throws. */

@@ -5,6 +5,7 @@ import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { TableDefinition, Throughput } from "@azimuth/model/table.ts";
+import type { AgreedClock } from "@azimuth/replication/agreed-clock.ts";
 import type { ReplicationHost } from "@azimuth/replication/host-api.ts";
 import type { Engine } from "@azimuth/storage/engine.ts";
 import type { IndexWriteCommand } from "./indexes/index-writes.ts";
@@ -18,6 +19,8 @@ import type { Growth } from "./writes/write-task.ts";
 
 export interface PartitionDeps {
   readonly clock: Clock;
+  /** The time of day for archives. If absent, it is that of `clock`. */
+  readonly agreedClock?: AgreedClock;
   readonly log: Logger;
   readonly engine: Engine;
   readonly host: ReplicationHost;

@@ -90,3 +90,6 @@ export const outboxPointDeletesMax = 4 * replicationPageItemsMax;
 /** The least interval between two samples of the outbox's ages, and the number of samples that are kept. */
 export const outboxSampleMs = 5;
 export const outboxSamplesMax = 4096;
+
+/** The pause between two checks while writes wait for the nodes to agree on the time. */
+export const clockPollMs = 10;

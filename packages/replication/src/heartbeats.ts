@@ -5,6 +5,7 @@
 import { blankMessage } from "@azimuth/raft/core.ts";
 import type { Message, ReplicaId } from "@azimuth/raft/types.ts";
 import type { Heartbeat } from "@azimuth/rpc/messages.ts";
+import { AgreedClock } from "./agreed-clock.ts";
 import { type Group, membersOf } from "./group.ts";
 import { nodeOfReplica } from "./host-api.ts";
 import type { HostContext } from "./host-context.ts";
@@ -13,6 +14,7 @@ import type { HostContext } from "./host-context.ts";
 const beatsPerRefresh = 3;
 
 export class Heartbeats {
+  readonly agreedClock: AgreedClock;
   readonly #context: HostContext;
   #outgoing = new Map<number, Heartbeat[]>();
   /** Nodes that got a heartbeats message since the last beat of this node. */
@@ -27,6 +29,7 @@ export class Heartbeats {
 
   constructor(context: HostContext) {
     this.#context = context;
+    this.agreedClock = new AgreedClock(context.clock, () => this.#peers);
   }
 
   add(beat: Heartbeat): void {
@@ -64,8 +67,8 @@ export class Heartbeats {
 
   #sendWithHealth(node: number, beats: readonly Heartbeat[]): void {
     const health = this.#context.health?.sampleFor(node);
-    if (health === undefined) this.#context.send(node, { kind: "heartbeats", beats });
-    else this.#context.send(node, { kind: "heartbeats", beats, health });
+    const clock = this.agreedClock.sampleFor(node);
+    this.#context.send(node, { kind: "heartbeats", beats, clock, ...(health && { health }) });
   }
 
   /** The peers as of a recent beat. */

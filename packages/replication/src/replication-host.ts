@@ -33,6 +33,7 @@ import { HealthMonitor, type HealthListener } from "./health/health-monitor.ts";
 import { LeaderEviction } from "./health/leader-eviction.ts";
 import { healthRanks, type AnnouncedHealth } from "./health/health-rank.ts";
 import { bestOf, successorsOf } from "./health/successors.ts";
+import type { AgreedClock } from "./agreed-clock.ts";
 import { Heartbeats } from "./heartbeats.ts";
 import {
   nodeOfReplica, type CreateGroupOptions, type GroupStatus, type ProposalResult, type ReadResult, type ReplicaEvents,
@@ -104,6 +105,7 @@ export interface NodeReplicationHost extends ReplicationHost {
   degradation(): Degradation | undefined;
   /** Returns this node's rank, unless it is healthy. */
   health(): AnnouncedHealth | undefined;
+  readonly agreedClock: AgreedClock;
   /** Throws if a group violates an invariant; for simulation, after any step. */
   checkInvariants(): void;
 }
@@ -258,6 +260,7 @@ class Host implements NodeReplicationHost {
         if (!this.#running) return true;
         this.#heartbeats.heard(fromNode);
         if (message.kind === "heartbeats" && message.health) this.#context.health?.received(fromNode, message.health);
+        if (message.kind === "heartbeats" && message.clock) this.agreedClock.received(fromNode, message.clock);
         // An empty message is only a keepalive.
         if (message.kind === "heartbeats" && message.beats.length === 0) return true;
         this.#turn.receive(fromNode, message);
@@ -364,6 +367,10 @@ class Host implements NodeReplicationHost {
 
   degradation(): Degradation | undefined {
     return this.#context.health?.degradation;
+  }
+
+  get agreedClock(): AgreedClock {
+    return this.#heartbeats.agreedClock;
   }
 
   health(): AnnouncedHealth | undefined {

@@ -3,7 +3,7 @@
 // not copies. They stay valid as long as they are held, because a frame is never changed after it has arrived.
 import type { ConfigState, Entry, Message as RaftMessage, MessageType, SnapshotMeta } from "@azimuth/raft/types.ts";
 import type { Heartbeat, RaftEnvelope, RequestMessage, ResponseMessage, NoticeMessage } from "./messages.ts";
-import type { HealthSample, SnapshotChunkMessage, SnapshotReplyMessage, WireMessage } from "./messages.ts";
+import type { ClockSample, HealthSample, SnapshotChunkMessage, SnapshotReplyMessage, WireMessage } from "./messages.ts";
 import { MalformedFrame, ProtobufReader } from "./protobuf-reader.ts";
 import { envelopeField, raftTypes, snapshotStatuses } from "./wire-numbers.ts";
 
@@ -181,13 +181,31 @@ function readHeartbeats(reader: ProtobufReader): WireMessage {
   const outer = reader.enter();
   const beats: Heartbeat[] = [];
   let health: HealthSample | undefined;
+  let clock: ClockSample | undefined;
   while (reader.next()) {
     if (reader.field === 1) beats.push(readHeartbeat(reader));
     else if (reader.field === 2) health = readHealthSample(reader);
+    else if (reader.field === 3) clock = readClockSample(reader);
     else reader.skip();
   }
   reader.leave(outer);
-  return health === undefined ? { kind: "heartbeats", beats } : { kind: "heartbeats", beats, health };
+  return { kind: "heartbeats", beats, ...(health && { health }), ...(clock && { clock }) };
+}
+
+function readClockSample(reader: ProtobufReader): ClockSample {
+  const outer = reader.enter();
+  const sample = { sentAt: 0, echo: 0, wallTime: 0, majorityTime: 0 };
+  while (reader.next()) {
+    switch (reader.field) {
+      case 1: sample.sentAt = reader.integer(); break;
+      case 2: sample.echo = reader.integer(); break;
+      case 3: sample.wallTime = reader.integer(); break;
+      case 4: sample.majorityTime = reader.integer(); break;
+      default: reader.skip();
+    }
+  }
+  reader.leave(outer);
+  return sample;
 }
 
 function readHealthSample(reader: ProtobufReader): HealthSample {

@@ -3,7 +3,9 @@
 // upper bound of its message's size, so that the writer reserves memory once per envelope.
 import { unreachable } from "@azimuth/foundation/assert.ts";
 import type { ConfigState, Message as RaftMessage, SnapshotMeta } from "@azimuth/raft/types.ts";
-import type { HealthSample, Heartbeat, SnapshotChunkMessage, SnapshotReplyMessage, WireMessage } from "./messages.ts";
+import type {
+  ClockSample, HealthSample, Heartbeat, SnapshotChunkMessage, SnapshotReplyMessage, WireMessage,
+} from "./messages.ts";
 import type { RequestMessage, ResponseMessage } from "./messages.ts";
 import { lengthFieldBytesMax, ProtobufWriter, scalarFieldBytesMax } from "./protobuf-writer.ts";
 import { envelopeField, raftTypeNumbers, snapshotStatusNumbers } from "./wire-numbers.ts";
@@ -39,6 +41,7 @@ export function appendMessage(writer: ProtobufWriter, message: WireMessage): voi
       const heartbeats = writer.open(envelopeField.heartbeats);
       for (const beat of message.beats) writeHeartbeat(writer, beat);
       if (message.health !== undefined) writeHealthSample(writer, message.health);
+      if (message.clock !== undefined) writeClockSample(writer, message.clock);
       writer.close(heartbeats);
       break;
     }
@@ -150,6 +153,15 @@ function writeHeartbeat(writer: ProtobufWriter, beat: Heartbeat): void {
   writer.integer(6, beat.readPosition);
   writer.boolean(7, beat.response);
   writer.boolean(8, beat.quiesce);
+  writer.close(start);
+}
+
+function writeClockSample(writer: ProtobufWriter, sample: ClockSample): void {
+  const start = writer.open(3);
+  writer.integer(1, sample.sentAt);
+  writer.integer(2, sample.echo);
+  writer.integer(3, sample.wallTime);
+  writer.integer(4, sample.majorityTime);
   writer.close(start);
 }
 

@@ -35,6 +35,15 @@ export interface HeartbeatsMessage {
   readonly beats: readonly Heartbeat[];
   /** The sender's health, once per heartbeat period. Nodes of older versions send none. */
   readonly health?: HealthSample;
+  /** The sender's clock, likewise. */
+  readonly clock?: ClockSample;
+}
+
+/** A reading of a node's clock. `sentAt` and `echo` give its greatest age. */
+export interface ClockSample extends Pick<HealthSample, "sentAt" | "echo"> {
+  /** Milliseconds since 1970 by the sender's clock, and by most of the clocks that it knows; 0 without a majority. */
+  readonly wallTime: number;
+  readonly majorityTime: number;
 }
 
 /** A node's measurements of itself, with which its peers compare their own. Times are whole milliseconds. */

@@ -47,6 +47,7 @@ export const arbitraryMessage: fc.Arbitrary<WireMessage> = fc.oneof(
   fc.record({
     kind: fc.constant("heartbeats" as const),
     beats: fc.array(heartbeat, { maxLength: 2 }),
+    clock: fc.record({ sentAt: index, echo: index, wallTime: index, majorityTime: index }),
     health: fc.record({
       sentAt: index, echo: index, syncMs: index, roundTripMs: index, suspectsDisk: fc.boolean(), isDegraded: fc.boolean(),
       rank: index, isReceiverUnstable: fc.boolean(),

@@ -38,6 +38,7 @@ export interface ControlDeps {
   readonly log: Logger;
   readonly host: ReplicationHost;
   readonly engine: Engine;
+  readonly agreedClock?: ControlPlaneDeps["agreedClock"];
   readonly journal?: ControlPlaneDeps["journal"];
   readonly config: {
     readonly accountId: string;
@@ -64,12 +65,12 @@ export interface ControlDeps {
 }
 
 export function createControl(deps: ControlDeps): Control {
-  const { clock, random, log, host, engine, journal, config } = deps;
+  const { clock, random, log, host, engine, journal, config, agreedClock, instruct, isBackupDescribed } = deps;
   const { replicas, ring, ignoresLoad } = config.placement ?? defaultAutoadminOptions;
   const { nodeDeadAfterMs = defaultAutoadminOptions.nodeDeadAfterMs } = config;
   const { partitionUnits = defaultAutoadminOptions.partitionUnits } = config;
   const plane = createControlPlane(
-    { clock, random, log, host, engine, journal, instruct: deps.instruct, isBackupDescribed: deps.isBackupDescribed },
+    { clock, random, log, host, engine, journal, agreedClock, instruct, isBackupDescribed },
     {
       replicas, ring, ignoresLoad,
       partitionsPerTable: config.partitionsPerTable,

@@ -8,6 +8,9 @@ import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import { groupReportOf, type GroupReport, type NodeReport } from "@azimuth/cluster/control/node-report.ts";
 import { ReportDeltaEncoder } from "@azimuth/cluster/control/report-changes.ts";
+import { isInDispute } from "@azimuth/model/archives/clock-disputes.ts";
+import { hasLiveRecovery } from "@azimuth/control-plane/decide/archives/clock-shifts.ts";
+import type { TableDefinition } from "@azimuth/model/table.ts";
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import type { SplitBlocker } from "@azimuth/placement/boundary.ts";
 import type { NodeReplicationHost } from "@azimuth/replication/replication-host.ts";
@@ -33,6 +36,7 @@ export interface ReporterDeps {
   /** Called with each report for every partition that cannot split. A follower can be hot from its own reads. */
   readonly cannotSplit?: ((partition: number, blocker: SplitBlocker) => void) | undefined;
   identity(): Identity;
+  tables(): Iterable<TableDefinition>;
   lacksSpace?(): boolean;
   /** Returns undefined while the replicas are being opened. */
   replicas(): Replicas | undefined;
@@ -88,8 +92,10 @@ export function createReporter(deps: ReporterDeps): Reporter {
     const { number: node, incarnation } = deps.identity();
     // A node without disk space still serves reads, but is the last choice for a new replica.
     const health = deps.lacksSpace?.() === true ? { ...host.health(), rank: healthRanks.verySlow } : host.health();
-    const wallTime = clock.wallNow();
-    deps.send(deltaEncoder.thin({ node, incarnation, session, sequence: ++sequence, wallTime, groups, ...health }));
+    const disputedTimes = host.agreedClock.dispute(() =>
+      [...deps.tables()].filter(hasLiveRecovery).every(({ recovery }) => isInDispute(recovery)));
+    const times = { wallTime: host.agreedClock.wallNow(), ...(disputedTimes && { disputedTimes }) };
+    deps.send(deltaEncoder.thin({ node, incarnation, session, sequence: ++sequence, ...times, groups, ...health }));
   };
 
   const soon = (): void => {

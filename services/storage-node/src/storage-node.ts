@@ -367,6 +367,7 @@ class NodeProcess implements StorageNode {
       hasEvents: journal !== undefined,
       cannotSplit: journal && createBlockerEvents(journal, clock, (group) => tableOfGroup(this.#follower, group)),
       identity: () => this.#identity,
+      tables: () => this.#follower.tables(),
       lacksSpace: () => (this.#opened?.diskGuard?.status()?.room ?? "enough") !== "enough",
       replicas: () => this.#opened?.replicas,
       followTables: () => this.#opened?.housekeeping.followTables(),
@@ -468,6 +469,7 @@ class NodeProcess implements StorageNode {
       clock,
       engine,
       host,
+      agreedClock: host.agreedClock,
       past: this.#past,
       readScheduler: createReadScheduler(clock),
       vectors: createVectorDeps(this.#deps.metrics),
@@ -520,6 +522,7 @@ class NodeProcess implements StorageNode {
       log,
       host,
       engine,
+      agreedClock: host.agreedClock,
       journal: this.#deps.journal,
       config: {
         accountId,

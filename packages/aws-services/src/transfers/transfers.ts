@@ -6,6 +6,7 @@ import { toHex } from "@azimuth/foundation/bytes.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { Metrics } from "@azimuth/foundation/metrics.ts";
+import { disputeAt } from "@azimuth/model/archives/clock-disputes.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { TableCommandOutcome } from "@azimuth/model/table-commands.ts";
 import type { ExportJob, ExportSpec } from "@azimuth/operations/transfers/export-job.ts";
@@ -145,6 +146,10 @@ export class Transfers {
     if (spec.changes !== undefined) {
       const { refused: tooEarly } = await archiveMoment(this.#deps, spec.table, spec.changes.from);
       if (tooEarly !== undefined) return { imports: [], exports: [], refused: tooEarly };
+    }
+    const message = disputeAt(table!.recovery, moment) ?? disputeAt(table!.recovery, spec.changes?.from);
+    if (message !== undefined) {
+      return { imports: [], exports: [], refused: { type: "InvalidExportTimeException", message } };
     }
     selectorOf(spec, table!, parseContext);
     const job: ExportJob = {

@@ -115,6 +115,9 @@ export type ArchiveEventCommand = { readonly operation: "ArchiveEvent" } & (
   /** The archives of all tables with point-in-time recovery are to be completed up to this time. */
   | { readonly event: "checkpoint"; readonly time: number }
   | ClocksCheckedEvent
+  /** Two clocks showed these times, and no third one decided between them until "clocks-agreed". */
+  | { readonly event: "clocks-disputed"; readonly earliest: number; readonly latest: number }
+  | { readonly event: "clocks-agreed"; readonly at: number }
   /** The restore cannot proceed, so its table is deleted. */
   | { readonly event: "restore-failed"; readonly tableId: number; readonly reason: string }
   /** Further changes need not be archived. */

@@ -5,6 +5,7 @@
 //
 // A report is dropped as stale unless its sequence number is above the last one of the same session.
 import type { SplitBlocker } from "@azimuth/placement/boundary.ts";
+import type { DisputedTimes } from "@azimuth/replication/agreed-clock.ts";
 import type { GroupStatus, ReplicaStatus } from "@azimuth/replication/host-api.ts";
 import type { Served } from "@azimuth/capacity/heat-history.ts";
 import type { Metered } from "@azimuth/capacity/partition-meter.ts";
@@ -95,8 +96,10 @@ export interface NodeReport {
   /** A random id, generated at each start of the process. `sequence` increases within a session. */
   readonly session: string;
   readonly sequence: number;
-  /** The node's clock, in milliseconds since 1970. Earlier versions do not report it. */
+  /** The node's time (AgreedClock.wallNow), in milliseconds since 1970. Earlier versions do not report it. */
   readonly wallTime?: number;
+  /** Present if the node's clock and a peer's differ, and no third one decides between them. */
+  readonly disputedTimes?: DisputedTimes;
   /** All replicas on the node; or, with `since`, only those that differ from the report with that sequence number. */
   readonly groups: readonly GroupReport[];
   readonly since?: number;

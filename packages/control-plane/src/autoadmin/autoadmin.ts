@@ -8,6 +8,7 @@
 // reports of its own.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
+import type { AgreedClock } from "@azimuth/replication/agreed-clock.ts";
 import { timeOfDayAt } from "@azimuth/model/archives/archive-time.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { ControlResponse, ControlCommand, ControlOutcome } from "@azimuth/cluster/control/commands.ts";
@@ -23,6 +24,7 @@ import { isBusy } from "./colocate-leaders.ts";
 import { LeaderLoads } from "./leader-loads.ts";
 import type { Action } from "./action.ts";
 import { leadersOf } from "./plan-archives.ts";
+import { planDisputes } from "./plan-disputes.ts";
 import { planTables } from "./plan-tables.ts";
 import { plan } from "./plan.ts";
 
@@ -30,6 +32,8 @@ export type { AutoadminOptions } from "./observations.ts";
 
 export interface AutoadminDeps extends Pick<Observations, "previousPeak"> {
   readonly clock: Clock;
+  /** If absent, the time of day is that of `clock`. */
+  readonly agreedClock?: AgreedClock | undefined;
   readonly log: Logger;
   run(command: ControlCommand, done: (response: ControlResponse) => void): void;
   instruct(node: number, instruction: Instruction): void;
@@ -68,6 +72,7 @@ export function createAutoadmin(deps: AutoadminDeps, options: AutoadminOptions):
   const emptyMemoryAt = (now: number): Memory => ({ ...emptyMemory(now, options), previousPeak: deps.previousPeak });
   let memory = emptyMemoryAt(0);
   let commandsInFlight = 0;
+  const wallNow = (): number => (deps.agreedClock ?? deps.clock).wallNow();
 
   const execute = (action: Action): void => {
     if (action.kind === "command") {
@@ -105,26 +110,27 @@ export function createAutoadmin(deps: AutoadminDeps, options: AutoadminOptions):
       if (commandsInFlight > 0) return;
       const now = deps.clock.now();
       memory.missingSince = noteMissing(viewCluster(state, memory, options, now));
-      const view = viewCluster(state, memory, options, now, deps.clock.wallNow());
+      const view = viewCluster(state, memory, options, now, wallNow());
       if (isBusy(view)) memory.lastBusyAt = now;
-      for (const action of [...plan(view), ...memory.archiveClocks.plan(view)]) execute(action);
+      const shifts = deps.agreedClock?.isUndecided() === true ? [] : memory.archiveClocks.plan(view);
+      for (const action of [...planDisputes(view), ...plan(view), ...shifts]) execute(action);
     },
     runTables(state) {
       if (commandsInFlight > 0) return false;
-      const view = viewCluster(state, memory, options, deps.clock.now(), deps.clock.wallNow());
+      const view = viewCluster(state, memory, options, deps.clock.now(), wallNow());
       for (const action of planTables(view)) execute(action);
       return true;
     },
-    time: (state) => observedTime(state, memory, options, { now: deps.clock.now(), wallNow: deps.clock.wallNow() }),
+    time: (state) => observedTime(state, memory, options, { now: deps.clock.now(), wallNow: wallNow() }),
     restorableTo(state, table) {
       const { clock } = deps;
-      const view = viewCluster(state, memory, options, clock.now(), clock.wallNow());
+      const view = viewCluster(state, memory, options, clock.now(), wallNow());
       const stuckAt = state.partitionsOf(table.tableId).map(({ partition }) => view.group(partition).leader?.archived)
         .flatMap((archived) => (archived?.isFailing === true ? timeOfDayAt(table.recovery, archived.settled) : []));
       return Math.min(latestTime(view.time), ...stuckAt);
     },
     archivedThrough(state, table) {
-      const view = viewCluster(state, memory, options, deps.clock.now(), deps.clock.wallNow());
+      const view = viewCluster(state, memory, options, deps.clock.now(), wallNow());
       if (hasFutureTimestamps(view, table)) return 0;
       const leaders = leadersOf(view, table) ?? [];
       return leaders.length === 0 ? 0 : Math.min(...leaders.map(({ archived }) => archived?.settled ?? 0));

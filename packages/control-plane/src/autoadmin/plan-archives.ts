@@ -87,7 +87,7 @@ function isCheckpointDue(view: ClusterView): boolean {
 }
 
 function checkpointTime({ state, time }: ClusterView): number {
-  return time.now + Math.max(...recoverableTables(state).map(({ recovery }) => offsetOf(recovery)));
+  return earliestTime(time) + Math.max(...recoverableTables(state).map(({ recovery }) => offsetOf(recovery)));
 }
 
 function planBackup(view: ClusterView, backup: BackupRecord): readonly Event[] {

@@ -18,6 +18,7 @@ import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { ArchiveEventCommand } from "@azimuth/cluster/control/commands.ts";
 import { putBackup, putTable, type ControlEffect } from "../state/control-records.ts";
 import type { ControlState } from "../state/control-state.ts";
+import { decideClocksAgreed, decideClocksDisputed } from "./archives/clock-disputes.ts";
 import { decideClocksChecked } from "./archives/clock-shifts.ts";
 import {
   backupArnOf, ignored, refused, tableNotFound, type ControlDecision, type DecisionContext,
@@ -204,6 +205,10 @@ export function decideArchiveEvent(
       return changed(...recoverableTables(state).map((table) => putTable(withArchivedThrough(table, command.time))));
     case "clocks-checked":
       return decideClocksChecked(state, command);
+    case "clocks-disputed":
+      return decideClocksDisputed(state, command);
+    case "clocks-agreed":
+      return decideClocksAgreed(state, command.at);
     case "based": {
       const table = state.tables.get(command.tableId);
       const { recovery, archiving } = table ?? {};

@@ -3,6 +3,7 @@
 // settings; a restore from a backup takes those of that time. As on DynamoDB, the new table has no tags, stream, time
 // to live, auto scaling, table class, deletion protection or point-in-time recovery of its own.
 import { pointAt, timeOfDayAt } from "@azimuth/model/archives/archive-time.ts";
+import { disputeAt } from "@azimuth/model/archives/clock-disputes.ts";
 import { invalidParameterText } from "@azimuth/model/exceptions.ts";
 import {
   earliestOf, indexShape, type FindRestoreSourceCommand, type RestoreOverrides, type RestoreSource,
@@ -123,6 +124,8 @@ function pointInTimeSource(
   if (earliest === undefined || moment < earliest || moment > latest) {
     return invalidTime(moment, { earliest: earliest ?? now, latest });
   }
+  const dispute = disputeAt(recovery, time);
+  if (dispute !== undefined) return refused("InvalidRestoreTimeException", dispute);
   const restored = {
     source: table.uuid, sourceName: name, ...pointAt(recovery, moment), shownTime: moment,
     isReady: false, isDone: false,
@@ -147,6 +150,8 @@ function recoveredSource(
   const found = histories.find(({ earliest, latest }) => earliest <= moment && moment <= latest);
   if (found === undefined) return invalidTime(moment, newest);
   const { table, partitions } = found.backup;
+  const dispute = disputeAt(table.recovery, time);
+  if (dispute !== undefined) return refused("InvalidRestoreTimeException", dispute);
   const point = pointAt(table.recovery, moment);
   const restored = {
     source: table.uuid, sourceName: name, ...point, time: Math.min(point.time, found.backup.time!), shownTime: moment,

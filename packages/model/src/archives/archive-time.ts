@@ -6,7 +6,7 @@
 /** Clocks that differ by no more than this agree. It is also the precision of a restore time. */
 export const clockToleranceMs = 1000;
 /** A time at most this long before a shift is restored as the time of the shift, if its own timestamp is unknown. */
-const roundedUpMsMax = 5000;
+const roundedUpMsMax = clockToleranceMs;
 
 export interface ClockShift {
   /** The time of day from which `offsetMs` applies. */
@@ -24,7 +24,14 @@ export interface FastClock {
   readonly at: number;
 }
 
+/** A period without an agreed time of day (clock-disputes.ts). `to` is absent while it lasts. */
+export interface ClockDispute {
+  readonly from: number;
+  readonly to?: number;
+}
+
 export interface ArchiveClock {
+  readonly disputes?: readonly ClockDispute[];
   /** The shifts, in the order in which they were made. */
   readonly shifts?: readonly ClockShift[];
   /** The nodes that must subtract their error, or else each of their timestamps would need another shift. */

@@ -108,20 +108,24 @@ export function ledgerCommand(tableId: number, id: Uint8Array, event: LedgerEven
   return { kind: "write", operation: "Ledger", tableId, position: ledgerPosition(id), id, ...event };
 }
 
-function decide(stored: Uint8Array | undefined, command: LedgerCommand, { now }: WriteContext): Decision {
-  const { next, answer } = decideLedger(stored && decodeLedgerRecord(stored).record, command, now);
+function decide(stored: Uint8Array | undefined, command: LedgerCommand, { now, agreedClock }: WriteContext): Decision {
+  // Without an agreed time, a commit gets that of its last prepare.
+  const agreedNow = agreedClock?.isUndecided() === true ? 0 : agreedClock?.wallNow();
+  const { next, answer } = decideLedger(stored && decodeLedgerRecord(stored).record, command, now, agreedNow);
   const outcome = { ...answer };
   if (next === undefined) return { outcome };
   return { after: next && encodeLedgerRecord(command["id"] as Uint8Array, next), outcome };
 }
 
 /** Returns the new record and the response for an event. This function is pure. */
-export function decideLedger(record: LedgerRecord | undefined, event: LedgerEvent, now: number): LedgerDecision {
+export function decideLedger(
+  record: LedgerRecord | undefined, event: LedgerEvent, now: number, agreedNow = now,
+): LedgerDecision {
   if (event.event === "begin") return begin(record, event, now);
   if (record === undefined || record.run !== event.run) return { answer: { state: "over" } };
   switch (record.state) {
     case "pending":
-      return decidePending(record, event, now);
+      return decidePending(record, event, { now, agreedNow });
     case "committed":
       if (event.event !== "finish") return { answer: { state: "committed", record } };
       return finished({ ...record, state: "done", since: now, participants: [] });
@@ -167,11 +171,13 @@ function areSameTables(left: readonly ParticipantItem[], right: readonly Partici
   return left.every(({ tableId }, position) => tableId === right[position]?.tableId);
 }
 
-function decidePending(record: LedgerRecord, event: LedgerEvent, now: number): LedgerDecision {
+function decidePending(
+  record: LedgerRecord, event: LedgerEvent, { now, agreedNow }: Record<"now" | "agreedNow", number>,
+): LedgerDecision {
   switch (event.event) {
     case "commit": {
       const { answers, notBefore } = event;
-      const timestamp = typeof notBefore === "number" ? { committedAt: Math.max(now, notBefore) } : {};
+      const timestamp = typeof notBefore === "number" ? { committedAt: Math.max(agreedNow, notBefore) } : {};
       return finished({ ...record, state: "committed", since: now, answers, ...timestamp });
     }
     case "settle":

@@ -2,7 +2,7 @@
 // changes are recorded, and how far they are archived. A change is recorded by the entry that makes it, and the record
 // is deleted once the leader has logged that it is archived. So neither a split nor a leader change loses one.
 //
-// Each change has a timestamp. It is the leader's wall clock, but never earlier than a timestamp already issued here
+// Each change has a timestamp. It is the nodes' agreed time, but never earlier than a timestamp already issued here
 // (ChangeClock), and all parts of a transaction have its commit time. So an item at a point in time is its last version
 // up to that time, and a transaction is visible in all partitions or in none. After a timestamp in the future, all
 // leaders add an offset to their clocks (timestamp-now.ts).
@@ -95,6 +95,10 @@ export class ChangeClock {
   /** Notes a timestamp that the control plane has seen pass. `now` is in Clock.now time. */
   notePassed(time: number, now: number): void {
     if (time !== this.#passed?.time) this.#passed = { time, notedAt: now };
+  }
+
+  forgetPassed(): void {
+    this.#passed = undefined;
   }
 
   /** Returns a timestamp that has passed by the Clock.now time `now`, whatever the wall clock shows. */

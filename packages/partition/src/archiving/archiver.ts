@@ -45,7 +45,7 @@ import { pauseAfterFailure } from "./archive-failure.ts";
 import { hasRestorePoint } from "./archive-state.ts";
 import type { ArchiveWork } from "./archive-work.ts";
 import { snapshotItems } from "./snapshot-items.ts";
-import { timestampNow } from "./timestamp-now.ts";
+import { notePassed, timestampNow } from "./timestamp-now.ts";
 
 export class Archiver {
   readonly #deps: PartitionDeps;
@@ -94,7 +94,7 @@ export class Archiver {
     const { archive: deps, findTable, clock } = this.#deps;
     const table = findTable(tableId);
     const passed = table?.recovery && (table.archiving?.through ?? table.recovery.enabledAt);
-    if (passed !== undefined && passed !== endOfTime) this.#state.changeClock.notePassed(passed, clock.now());
+    if (passed !== undefined && passed !== endOfTime) notePassed(this.#deps, this.#state, passed);
     if (deps === undefined || readyTerm === 0 || table?.tableId !== tableId) return;
     // The archive is keyed by the table's UUID, which is never reused.
     const { archiving, uuid } = table;

@@ -15,7 +15,7 @@ import { collectionKeyOf, followDecision } from "./item-changes.ts";
 import { nothingToDo, type Growth, type WriteTask } from "./write-task.ts";
 
 export function clientWrite(
-  { clock, log }: Pick<PartitionDeps, "clock" | "log">,
+  { clock, agreedClock, log }: Pick<PartitionDeps, "clock" | "agreedClock" | "log">,
   { command, epoch, requestToken, attempt }: WriteRequest<WriteCommand>,
   table: TableDefinition,
   locks: LockTable,
@@ -32,7 +32,7 @@ export function clientWrite(
       try {
         if (locks.inUse) rejectLocked(lookup, key);
         const before = lookup(key);
-        const decided = operation.decide(before, command, { table: current, now: clock.wallNow() });
+        const decided = operation.decide(before, command, { table: current, now: clock.wallNow(), agreedClock });
         const decision = asGlobalWrite(current, command, before, decided);
         return followDecision(current, { key, collection, before }, decision, lookup);
       } catch (error) {

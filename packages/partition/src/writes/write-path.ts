@@ -35,7 +35,7 @@ import { encodeEntry } from "../entry-codec.ts";
 import { isExclusive, type GlobalWork } from "../global/global-work.ts";
 import { arrivingWrite, bypassesJournal, hasJournalReply, replicationUpdate } from "../global/global-writes.ts";
 import { withNewVersion } from "../global/item-versions.ts";
-import { queuedChangesMax, queuedChangesOfRetriesMax, writesInFlightMax } from "../limits.ts";
+import { clockPollMs, queuedChangesMax, queuedChangesOfRetriesMax, writesInFlightMax } from "../limits.ts";
 import { askAncestors, findRecord, isFindRecord } from "./ancestor-records.ts";
 import { Overlay } from "./overlay.ts";
 import { ProposalWindow } from "./proposal-window.ts";
@@ -260,6 +260,9 @@ class LeaderWritePath implements WritePath {
       for (const key of pending.task.keys) if (isKeyOfTable(key, tableId)) addKey(versionKey(key));
     }
     const decide = (values: readonly (Uint8Array | undefined)[]): void => {
+      if (this.#state.archive.isOpen && this.#deps.agreedClock?.isUndecided() === true) {
+        return void this.#deps.clock.after(clockPollMs, () => decide(values));
+      }
       let position = 0;
       for (const name of found.keys()) found.set(name, values[position++]);
       this.#decideBatch(batch, found, term, generation);

@@ -20,8 +20,12 @@ export function decideClocksChecked(state: ControlState, event: ClocksCheckedEve
 }
 
 export function tablesWithRecovery({ tables }: ControlState): readonly TableDefinition[] {
-  return [...tables.values()].filter(({ recovery, status, formerName }) =>
-    recovery !== undefined && status !== "DELETING" && formerName === undefined);
+  return [...tables.values()].filter(hasLiveRecovery);
+}
+
+/** Returns whether a table has point-in-time recovery and has not been deleted. */
+export function hasLiveRecovery({ recovery, status, formerName }: TableDefinition): boolean {
+  return recovery !== undefined && status !== "DELETING" && formerName === undefined;
 }
 
 export function withShift(table: TableDefinition, event: ClocksCheckedEvent): TableDefinition {

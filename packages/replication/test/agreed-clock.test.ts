@@ -1,0 +1,64 @@
+// Tests the time on which three nodes agree, while the first has a wrong clock.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { Clock } from "@azimuth/foundation/clock.ts";
+import { AgreedClock } from "../src/agreed-clock.ts";
+
+const epochMs = 1_000_000_000;
+
+function startNodes() {
+  let elapsedMs = 0;
+  const machines = [0, 1, 2].map(() => ({ now: 1, offsetMs: epochMs - 1, rate: 1 }));
+  const clocks = machines.map((machine, node) => new AgreedClock(
+    { now: () => machine.now, wallNow: () => machine.now + machine.offsetMs } as Clock,
+    () => new Set([0, 1, 2].filter((peer) => peer !== node))));
+  const run = (durationMs: number, nodes = [0, 1, 2]): void => {
+    for (const end = elapsedMs + durationMs; elapsedMs < end; elapsedMs += 100) {
+      for (const machine of machines) machine.now += 100 * machine.rate;
+      for (const from of nodes) {
+        for (const to of nodes) if (from !== to) clocks[to]!.received(from, clocks[from]!.sampleFor(to));
+      }
+    }
+  };
+  const stateOf = (node: number) => {
+    const { verdict, time } = clocks[node]!.read();
+    return [verdict, time - epochMs - elapsedMs];
+  };
+  return { first: machines[0]!, clocks, run, stateOf };
+}
+
+for (const errorMs of [-35_000, 2000]) {
+  for (const nodes of [[0, 1, 2], [0, 1]]) {
+    test(`a jump of ${errorMs} ms is overruled while ${nodes.length} nodes run`, () => {
+      const { first, run, stateOf } = startNodes();
+      run(1000);
+      run(5000, nodes);
+      first.offsetMs += errorMs;
+      run(1000, nodes);
+      assert.deepEqual([stateOf(0), stateOf(1)], [["overruled", 0], ["confirmed", 0]]);
+    });
+  }
+}
+
+test("readings that waited during a pause do not confirm a clock that is behind by as much", () => {
+  const { first, clocks, run, stateOf } = startNodes();
+  run(1000);
+  const waiting = [1, 2].map((node) => ({ node, sample: clocks[node]!.sampleFor(0) }));
+  run(35_000, [1, 2]);
+  first.offsetMs -= 35_000;
+  for (const { node, sample } of waiting) clocks[0]!.received(node, sample);
+  assert.deepEqual(stateOf(0), ["overruled", 0]);
+});
+
+test("a drift between two nodes is a dispute, which is reported until it has ended and is recorded", () => {
+  const { first, clocks, run, stateOf } = startNodes();
+  run(1000);
+  first.rate = 0.5;
+  run(10_000, [0, 1]);
+  assert.deepEqual([stateOf(0), stateOf(1)], [["disputed", 0], ["disputed", 0]]);
+  assert.notEqual(clocks[1]!.dispute(() => true), undefined);
+  run(1000);
+  assert.deepEqual(stateOf(0), ["overruled", 0]);
+  assert.notEqual(clocks[1]!.dispute(() => false), undefined);
+  assert.equal(clocks[1]!.dispute(() => true), undefined);
+});

@@ -59,8 +59,11 @@ const workloadMakers: Readonly<Record<string, () => Workload>> = {
 };
 
 export const workloadNames: readonly string[] = Object.keys(workloadMakers);
-/** The workloads that no seed chooses, because that would change the load of the regression seeds (corpus.ts). */
-const onlyByName: ReadonlySet<string> = new Set(["dialects", "streams", "recovery", "backups", "functions"]);
+/** Some seeds add one of these to the workloads that they have chosen from the others. */
+const addedWorkloads = ["recovery", "backups", "streams", "functions", "dialects"];
+const addedWorkloadChance = 0.5;
+const workloadsByScenario: Readonly<Record<string, readonly string[]>> =
+  { timestamps: ["recovery", "backups"], "one-clock": ["recovery"] };
 
 export interface RandomOptions {
   readonly nodesPerZone: number;
@@ -141,8 +144,13 @@ function generate(random: Random, { scenario, loadMs }: DrawRequest): RandomOpti
     case keySplitScenario:
       return generateKeySplits(random, loadMs);
     default:
-      return generateAll(random, scenario);
+      return withAddedWorkload(generateAll(random, scenario), random.split("added-workload"), scenario);
   }
+}
+
+function withAddedWorkload(generated: RandomOptions, random: Random, scenario: string): RandomOptions {
+  if (scenario in workloadsByScenario || !random.chance(addedWorkloadChance)) return generated;
+  return { ...generated, workloads: [...generated.workloads, random.pick(addedWorkloads)] };
 }
 
 /**
@@ -158,7 +166,7 @@ function withUsableLog(generated: RandomOptions): RandomOptions {
 function generateAll(random: Random, scenario: string): RandomOptions {
   // Use separate random streams, so that adding a workload does not change any seed's cluster.
   const choosing = random.split("workloads");
-  const chosen = scenario === "timestamps" ? ["recovery", "backups"] : randomWorkloads(choosing);
+  const chosen = workloadsByScenario[scenario] ?? randomWorkloads(choosing);
   // This scenario also creates and deletes tables.
   const workloads = scenario === "nodes" ? [...new Set([...chosen.slice(0, 3), "tables"])] : chosen;
   return {
@@ -236,7 +244,7 @@ function randomCapacity(random: Random, scenario: string): SimulatedCapacity | u
  */
 function randomWorkloads(random: Random): readonly string[] {
   const count = random.between(2, 4);
-  const eligible = workloadNames.filter((name) => !onlyByName.has(name));
+  const eligible = workloadNames.filter((name) => !addedWorkloads.includes(name));
   const lots = eligible.map((name) => ({ name, lot: random.split(name).next() }));
   return lots.sort((one, other) => one.lot - other.lot).slice(0, count).map(({ name }) => name);
 }

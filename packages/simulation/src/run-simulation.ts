@@ -32,7 +32,7 @@ import type { Operator } from "./world/operator.ts";
 import { checkConvergence } from "./faults/convergence.ts";
 import { SimulatedClient } from "./world/simulated-client.ts";
 import { within } from "./checks/within.ts";
-import { archivedItems } from "./checks/archived-items.ts";
+import { restorableItems } from "./checks/archived-items.ts";
 import { withoutTenants } from "@azimuth/workloads/collections/tenants.ts";
 import type { Workload, WorkloadContext } from "@azimuth/workloads/workload.ts";
 import type { VirtualTime } from "./world/virtual-time.ts";
@@ -78,6 +78,7 @@ export interface SimulationRun {
 
 const joinedWithinMs = 1500;
 const setUpLimitMs = 60_000;
+const unhookedSetUpMs = 15_000;
 const generousDeadlineMs = 5000;
 const livenessLimitMs = 90_000;
 /** The longest time by which the scenario `key-splits` exceeds `loadMs`. */
@@ -131,6 +132,7 @@ class Run {
   readonly #drillFaults: DrillFaults;
   readonly #corruption: SilentCorruption | undefined;
   #nemesis: Nemesis | undefined;
+  #operator: Operator | undefined;
   #stopped = false;
 
   constructor(options: SimulationOptions, findings: Findings) {
@@ -151,11 +153,16 @@ class Run {
   async execute(): Promise<void> {
     const world = this.#world;
     const operator = world.startOperator();
+    this.#operator = operator;
     world.startAll();
     // A table that is created before all nodes have joined has too few replicas at first to survive any fault.
     if (this.#generated.lasting !== undefined) await world.advance(joinedWithinMs);
     const setUp = Promise.all(this.#loads.map(({ workload, context }) => workload.setUp(context)));
+    // A hook that postpones work at random has no time limit, so it must not decide whether the setup meets its own.
+    const unhooking = world.time.after(setUpLimitMs - unhookedSetUpMs, () => setBuggifyDecider(undefined));
     await within(world, setUpLimitMs, setUp, "the tables are not usable");
+    unhooking.cancel();
+    setBuggifyDecider(this.buggify);
     if (this.#generated.lasting !== undefined) return this.#executeLasting(this.#generated.lasting, operator);
     if (this.#generated.overload !== undefined) return this.#executePeaks(this.#generated.overload);
     const { steps = [] } = this.#options;
@@ -268,7 +275,7 @@ class Run {
     const random = this.#random.split("peace");
     const client = new SimulatedClient(world, random.split("client"), "final", 1);
     this.#clients.push(client);
-    const mayFail = zoneIsDown || !this.#hasGenerousLimits();
+    const mayFail = !this.#hasGenerousLimits();
     for (const what of await checkConvergence({ world, operator, random, client, zoneIsDown,
       mayFail })) this.violated(what);
   }
@@ -305,9 +312,10 @@ class Run {
       isStopped: () => this.#stopped,
       serveFunction: (name, handler) => world.functions.serve(name, handler),
       think: () => world.sleep(-Math.log(1 - thinking.next()) * this.#generated.thinkMeanMs),
-      itemsAt: (table, timestamp) => {
-        const items = archivedItems(world.archive, table, timestamp);
-        return keySplits === undefined ? items : items.then(withoutTenants);
+      itemsAt: async (table, time) => {
+        const clock = this.#operator?.map().tables.find(({ uuid }) => uuid === table)?.recovery;
+        const items = await restorableItems(world.archive, table, clock, time);
+        return keySplits === undefined ? items : items && withoutTenants(items);
       },
     };
   }

@@ -55,7 +55,8 @@ test("each fault of the catalog affects simulated processes, and ends", async ()
     { kind: "endpoint", effect: "silent", percent: 50, rampUpMs: 200 },
   ];
   const steps = specs.map((fault, at) => ({ atMs: at * 600, fault: { ...fault, forMs: 500 } }));
-  const { result } = await runSimulation({ seed: "7", loadMs: 9_000, scenario: "calm", steps });
+  const workloads = ["metered-writes", "transact-append", "scans", "list-append"];
+  const { result } = await runSimulation({ seed: "7", loadMs: 9_000, scenario: "calm", steps, workloads });
   assert.deepEqual(result.violations, []);
   assert.deepEqual(Object.keys(result.faults), specs.map(({ kind }) => kind));
 });

@@ -18,6 +18,8 @@ export interface WorkloadTime {
   clocksBehindMs(): number;
   /** Returns the largest such lag so far. */
   clocksBehindMsMax(): number;
+  /** Returns whether two storage nodes have had wrong clocks at once. Absent where that cannot happen. */
+  hadSeveralWrongClocks?(): boolean;
 }
 
 export interface WorkloadContext {
@@ -41,10 +43,10 @@ export interface WorkloadContext {
   /** Reports the verdict of a checker. */
   reportVerdict(verdict: Verdict): void;
   /**
-   * Returns the items of a table, by its TableId, from its archive (its stored snapshots and changes) as of a
-   * timestamp; absent where that is impossible.
+   * Returns the items of a table, by its TableId, from its archive (its stored snapshots and changes) as of a time
+   * of day, or undefined if a restore would reject that time. It is absent where archives cannot be read.
    */
-  itemsAt?(table: string, timestamp: number): Promise<readonly object[]>;
+  itemsAt?(table: string, time: number): Promise<readonly object[] | undefined>;
 }
 
 export interface Workload {

@@ -63,4 +63,4 @@ const some: readonly Mutation[] = [
 ];
 
 export const mutationsOfArchives: readonly Mutation[] =
-  some.map((mutation) => ({ ...mutation, outOfSight: "seeds never select the workload `recovery`; it runs by name" }));
+  some.map((mutation) => ({ ...mutation, outOfSight: "only one seed in ten selects `recovery`; tests name it" }));

@@ -2,6 +2,7 @@
 // occur exactly once in its file. If you change a line that is quoted here, update the quote; `npm run check` reports
 // quotes that it cannot find.
 import { mutationsOnceDrawn } from "./generated.ts";
+import { mutationsOfArchiveClocks } from "./archive-clocks.ts";
 import { mutationsOfArchives } from "./archives.ts";
 import { mutationsOfCapacity } from "./capacity.ts";
 import { mutationsOfDrills } from "./drills.ts";
@@ -536,6 +537,7 @@ export const mutations: readonly Mutation[] = [
   ...mutationsOfKeySplits,
   ...mutationsOfStreams,
   ...mutationsOfArchives,
+  ...mutationsOfArchiveClocks,
   ...mutationsOfTransfers,
   ...mutationsOfMembership,
   ...mutationsOfCapacity,

@@ -96,6 +96,6 @@ const some: readonly Mutation[] = [
   },
 ];
 
-const outOfSight = "seeds never select the workloads `streams` and `functions`; they are run by name";
+const outOfSight = "only one seed in ten selects `streams` or `functions`; the tests run them by name";
 
 export const mutationsOfStreams: readonly Mutation[] = some.map((mutation) => ({ ...mutation, outOfSight }));

@@ -37,14 +37,15 @@ export const faultKinds = [
 /**
  * A kind of fault. `sleep` occurs only in its own scenario, because a client with an open request would wait for days.
  */
-export type FaultKind = (typeof faultKinds)[number] | "sleep" | "clock-ahead" | (typeof repairKinds)[number];
+export type FaultKind =
+  (typeof faultKinds)[number] | "sleep" | "clock-ahead" | "wrong-clock" | (typeof repairKinds)[number];
 
 /** The kinds of the scenario `repair`. They are not in `faultKinds`, which would change the plan of every seed. */
 const repairKinds = ["wipe-zone", "corrupt-value", "corrupt-database"] as const;
 
 /** The kinds that every run of a scenario has. */
 const requiredKinds: Readonly<Record<string, readonly FaultKind[]>> =
-  { repair: ["wipe-zone", "corrupt-value"], timestamps: ["clock-ahead"] };
+  { repair: ["wipe-zone", "corrupt-value"], timestamps: ["clock-ahead"], "one-clock": ["wrong-clock"] };
 
 const clockJumpsMsMax = [5000, 5000, 240_000];
 
@@ -95,6 +96,8 @@ export const scenarios: Readonly<Record<string, readonly FaultKind[]>> = {
   clocks: ["clock-jump", "clock-drift", "pause", "lost-responses", "reset", "kill-node"],
   // The clocks of storage nodes are hours or weeks ahead for a moment, while tables are backed up and restored.
   timestamps: ["clock-ahead", "clock-jump", "kill-node", "pause"],
+  // One node's clock is wrong in every way (faulty-clock.ts), while tables are restored.
+  "one-clock": ["wrong-clock", "kill-node", "pause", "lost-responses", "control-outage"],
   // Time jumps across midnights, months and years, with no other faults.
   days: ["sleep"],
   splits: ["kill-node", "kill-all", "pause", "cut-node", "loss", "lose-disk", "add-node", "control-outage"],

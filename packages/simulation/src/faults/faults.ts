@@ -11,6 +11,7 @@ import { defaultZones } from "@azimuth/model/topology.ts";
 import { Attrition } from "./attrition.ts";
 import { Departures, numberOf } from "./departures.ts";
 import type { FaultKind, FaultPlan } from "./fault-plan.ts";
+import { FaultyClock } from "./faulty-clock.ts";
 import { Holds, type Undo } from "./holds.ts";
 import type { SilentCorruption } from "./silent-corruption.ts";
 import type { Operator } from "../world/operator.ts";
@@ -40,6 +41,7 @@ export class Nemesis {
   readonly #operator: Operator;
   readonly #holds = new Holds();
   readonly #attrition: Attrition;
+  readonly #faultyClock: FaultyClock;
   readonly departures: Departures;
   /** The active degradations of the network. */
   readonly #degradations = new Set<Partial<NetworkConditions>>();
@@ -62,6 +64,11 @@ export class Nemesis {
       random: random.split("departures"),
       isDamaged: () => this.isDamaged,
       injected: (name) => this.#injected("remove-node", [name], () => {}),
+    });
+    this.#faultyClock = new FaultyClock({
+      world, random: random.split("faulty-clock"),
+      pause: (name) => this.#pause(name),
+      keepDown: (name) => this.#keepDown(name),
     });
     this.#attrition = new Attrition({
       world,
@@ -86,6 +93,7 @@ export class Nemesis {
     this.#attrition.stop();
     this.departures.stop();
     for (const undo of [...this.#active]) undo();
+    this.#faultyClock.correct();
   }
 
   /** Whether a destroyed replica has not been replaced yet. */
@@ -186,8 +194,8 @@ export class Nemesis {
       case "clock-jump":
         return this.#jump(this.#pick(everyone));
       case "clock-ahead": return this.#jump(this.#pick(nodes), this.#random.pick([1, 8, 500]) * hourMs);
-      case "sleep":
-        return this.#sleep(random.pick(sleepHours));
+      case "wrong-clock": return this.#faultyClock.begin();
+      case "sleep": return this.#sleep(random.pick(sleepHours));
       case "clock-drift":
         return this.#drift(this.#pick(everyone), (random.next() - 0.5) * 0.2);
       case "rolling-restart":

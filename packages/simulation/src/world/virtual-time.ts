@@ -5,6 +5,7 @@
 // process is paused, and never fire once it is dead.
 import { assert } from "@azimuth/foundation/assert.ts";
 import { ClockErrors } from "../faults/clock-errors.ts";
+import { WrongClocks } from "../faults/wrong-clocks.ts";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 
 class TimedEvent implements Timer {
@@ -46,6 +47,7 @@ export class VirtualTime {
   events = 0;
   /** The recorded errors of all processes' wall clocks. */
   readonly clockErrors = new ClockErrors();
+  readonly wrongClocks = new WrongClocks();
   /** The correct wall-clock time minus virtual time. It grows when the machines are suspended. */
   wallStartMs = wallEpochMs;
 
@@ -149,6 +151,7 @@ export class ProcessClock implements Clock {
   readonly #time: VirtualTime;
   /** Runs an event of this process and handles its exceptions: the world ends the process or the run. */
   readonly #guard: (run: () => void) => void;
+  readonly #name: string;
   #dead = false;
   #pausedSince: number | undefined;
   #waiting: (() => void)[] = [];
@@ -162,7 +165,8 @@ export class ProcessClock implements Clock {
   /** The number of callbacks that the process has run. While it is unchanged, so is the process's state. */
   runs = 0;
 
-  constructor(time: VirtualTime, guard: (run: () => void) => void) {
+  constructor(time: VirtualTime, guard: (run: () => void) => void, name = "") {
+    this.#name = name;
     this.#time = time;
     this.#guard = guard;
     this.#notedAt = time.now();
@@ -193,6 +197,8 @@ export class ProcessClock implements Clock {
     const now = this.#time.now();
     const [before, after] = [this.#notedAheadMs, this.aheadMs];
     this.#time.clockErrors.note(this.#notedAt, now, Math.max(before, after), -Math.min(before, after));
+    const errorMs = Math.max(Math.abs(before), Math.abs(after));
+    this.#time.wrongClocks.note(this.#name, { from: this.#notedAt, to: now }, errorMs);
     this.#notedAt = now;
     this.#notedAheadMs = this.aheadMs;
   }

@@ -178,6 +178,11 @@ export class World implements WorkloadTime {
     return this.time.clockErrors.behindMsMax;
   }
 
+  hadSeveralWrongClocks(): boolean {
+    this.#noteClockErrors();
+    return this.time.wrongClocks.overlapAmong([...this.nodes.keys()]);
+  }
+
   #noteClockErrors(): void {
     for (const { life } of [...this.nodes.values(), ...this.routers.values()]) life?.clock.noteError();
   }
@@ -260,7 +265,7 @@ export class World implements WorkloadTime {
         this.note(name, `breaks: ${(error as Error).message}`);
         this.failure ??= error as Error;
       }
-    });
+    }, name);
     return clock;
   }
 

@@ -2,6 +2,9 @@
 // while one of them occasionally restores it. At the end the table's archive (its snapshots and changes in the object
 // store) is read as of many timestamps, and the restored tables are compared with it. Each must show what a strongly
 // consistent read could have shown then, with atomic transactions, and indexes that agree with their table.
+//
+// One wrong clock excuses an error of a second, whatever its size (docs/guides/backups.md, "Wrong clocks").
+import { probe } from "@azimuth/foundation/probe.ts";
 import { clockToleranceMs } from "@azimuth/model/archives/archive-time.ts";
 import type { Client } from "../client.ts";
 import { lines, scanAll, type Attributes } from "../scan-all.ts";
@@ -24,9 +27,18 @@ export interface Writes {
   now(): number;
 }
 
+/** A restore to the latest time. */
+interface Restore {
+  /** The restore time in the response. */
+  readonly time: number;
+  readonly calledAt: number;
+  /** Resolves to a time at which the new table was active. */
+  readonly activeAt: Promise<number>;
+}
+
 interface State extends Writes {
-  /** The restore time of each table that was restored to the latest time; undefined if the response was lost. */
-  readonly restored: Map<string, number | undefined>;
+  /** The restores by their new tables; undefined if the response was lost. */
+  readonly restored: Map<string, Restore | undefined>;
   /** The table's id, which identifies its archive. */
   uuid: string;
   /** The earliest restorable time, in milliseconds since 1970. */
@@ -58,7 +70,7 @@ export function createRecoveryWorkload(pastRestores = 2): Workload {
     async run(context, client, number) {
       while (!context.isStopped()) {
         const mayRestore = number === 0 && state.restored.size < restoresMax && context.random.chance(0.03);
-        if (mayRestore) await restore(client, state);
+        if (mayRestore) await restore(context, client, state);
         else await write(context, client, number, state);
         await context.think();
       }
@@ -115,7 +127,10 @@ function transactItemOf(
 /**
  * Returns whether the restore time is known. Only the response has it, because an ACTIVE table has no RestoreSummary.
  */
-async function restore(client: Client, { restored }: State, refused?: (why: string) => void): Promise<boolean> {
+async function restore(
+  context: WorkloadContext, client: Client, { restored, now }: State, refused?: (why: string) => void,
+): Promise<boolean> {
+  const calledAt = now();
   const TargetTableName = `${table}-${restored.size + 1}`;
   restored.set(TargetTableName, undefined);
   const result = await client.call("RestoreTableToPointInTime", {
@@ -124,7 +139,8 @@ async function restore(client: Client, { restored }: State, refused?: (why: stri
   if (result.kind === "refused" && !isNameTaken(result.type)) refused?.(`${result.type}: ${result.message}`);
   if (result.kind !== "ok") return false;
   const { RestoreSummary } = result.body["TableDescription"] as { RestoreSummary: { RestoreDateTime: number } };
-  restored.set(TargetTableName, Math.round(RestoreSummary.RestoreDateTime * 1000));
+  const activeAt = untilActive(context, TargetTableName).then(now);
+  restored.set(TargetTableName, { time: Math.round(RestoreSummary.RestoreDateTime * 1000), calledAt, activeAt });
   return true;
 }
 
@@ -134,54 +150,87 @@ function isNameTaken(type: string): boolean {
 }
 
 async function checkRestores(context: WorkloadContext, state: State, pastRestores: number): Promise<void> {
-  const { time, random } = context;
-  // Clocks round down to whole milliseconds.
-  const error: ClockError = {
-    aheadMs: time.latestWallSince(0) - time.wallNow(), behindMs: time.clocksBehindMsMax() + 1,
-  };
+  const { time } = context;
   // This restore completes the archive up to its own time, in case no other restore was executed.
   const refused = (why: string): void => context.violated(`a restore was rejected: ${why}`);
-  while (!await restore(context.clients[0]!, state, refused)) await time.sleep(100);
-  if (error.aheadMs + error.behindMs > clockToleranceMs) return checkAfterWrongClocks(context, state, error);
+  while (!await restore(context, context.clients[0]!, state, refused)) await time.sleep(100);
+  const tolerance = toleranceOf(context);
   let until = 0;
-  for (const [name, timestamp] of state.restored) {
-    const described = await context.clients[0]!.call("DescribeTable", { TableName: name });
-    if (described.kind !== "ok" && timestamp === undefined) continue;
-    await untilActive(context, name);
-    if (timestamp === undefined) continue;
-    until = Math.max(until, timestamp);
-    await checkRestored(context, name, await itemsAt(context, state, timestamp));
+  for (const [TableName, restored] of state.restored) {
+    if (restored !== undefined) {
+      await checkLatest(context, state, { TableName, ...restored }, tolerance);
+      until = Math.max(state.from, Math.min(restored.time, Math.floor(time.wallNow())));
+    } else if ((await context.clients[0]!.call("DescribeTable", { TableName })).kind === "ok") {
+      await untilActive(context, TableName);
+    }
   }
-  const timestamps = Array.from({ length: timestampCount }, () => state.from + random.integer(until - state.from + 1));
-  for (let number = 0; number < pastRestores; number++) {
-    const TableName = `${table}-past-${number}`;
-    const RestoreDateTime = Math.floor(timestamps[number % timestampCount]! / 1000);
-    await callUntilRestored(context, TableName, { RestoreDateTime });
-    await untilActive(context, TableName);
-    await checkRestored(context, TableName, await itemsAt(context, state, RestoreDateTime * 1000));
-    await context.clients[0]!.call("DeleteTable", { TableName });
-    timestamps.push(RestoreDateTime * 1000);
-  }
-  for (const timestamp of [state.from, ...timestamps, until]) {
-    const found = versionsOf(await itemsAt(context, state, timestamp));
-    for (const problem of state.written.problemsAt(timestamp, found, error)) context.violated(problem);
-    for (const problem of halfTransactions(found)) context.violated(`as of ${timestamp} ${problem}`);
-  }
+  await checkPast(context, state, { until, pastRestores }, tolerance);
+  if (tolerance.wrongClocks === "none") return;
+  await checkAfterCorrection(context, table, (target, when) => callUntilRestored(context, target, when));
 }
 
-/** The archive's timestamps may no longer be times of day, so only restores show what it has for a time. */
-async function checkAfterWrongClocks(context: WorkloadContext, state: State, error: ClockError): Promise<void> {
-  for (const [TableName, timestamp] of state.restored) {
-    if (timestamp === undefined) continue;
+/** The error that a restore time may have, and the clocks that were wrong at once. */
+interface Tolerance extends ClockError {
+  readonly wrongClocks: "none" | "one" | "several";
+}
+
+function toleranceOf({ time }: WorkloadContext): Tolerance {
+  const aheadMs = time.latestWallSince(0) - time.wallNow();
+  // Clocks round down to whole milliseconds.
+  const behindMs = time.clocksBehindMsMax() + 1;
+  if (aheadMs + behindMs <= clockToleranceMs / 2) return { aheadMs, behindMs, wrongClocks: "none" };
+  const wrongClocks = time.hadSeveralWrongClocks?.() === true ? "several" : "one";
+  return { aheadMs: clockToleranceMs, behindMs: clockToleranceMs, wrongClocks };
+}
+
+/** With any clocks, a restore to the latest time has a state from between its call and its end. */
+async function checkLatest(
+  context: WorkloadContext, state: State, restored: Restore & { readonly TableName: string }, tolerance: Tolerance,
+): Promise<void> {
+  const { TableName, time, calledAt } = restored;
+  const activeAt = await restored.activeAt;
+  const items = await scanAll(context, { TableName, ConsistentRead: true });
+  const isDated = tolerance.wrongClocks !== "several" && time <= activeAt + clockToleranceMs;
+  const archived = isDated ? await itemsAt(context, state, time) : undefined;
+  await checkRestored(context, TableName, tolerance.wrongClocks === "none" ? archived ?? [] : items);
+  const found = versionsOf(items);
+  const during = { aheadMs: clockToleranceMs, behindMs: activeAt - calledAt };
+  const problems = [...state.written.problemsAt(calledAt, found, during), ...halfTransactions(found)];
+  if (archived !== undefined) problems.push(...state.written.problemsAt(time, found, tolerance));
+  for (const problem of problems) context.violated(`${TableName}: ${problem}`);
+}
+
+/** Reads the archive as of random times up to `until`, and restores some of them. */
+async function checkPast(
+  context: WorkloadContext, state: State,
+  { until, pastRestores }: { readonly until: number; readonly pastRestores: number }, tolerance: Tolerance,
+): Promise<void> {
+  // The manual promises only backups and the latest time while several clocks are wrong.
+  if (tolerance.wrongClocks === "several") return;
+  const { from } = state;
+  const times = Array.from({ length: timestampCount }, () => from + context.random.integer(until - from + 1));
+  for (let number = 0; number < pastRestores; number++) {
+    const TableName = `${table}-past-${number}`;
+    const RestoreDateTime = Math.floor(times[number % timestampCount]! / 1000);
+    times.push(RestoreDateTime * 1000);
+    const archived = await itemsAt(context, state, RestoreDateTime * 1000);
+    if (archived === undefined) continue;
+    await callUntilRestored(context, TableName, { RestoreDateTime });
     await untilActive(context, TableName);
-    const items = await scanAll(context, { TableName, ConsistentRead: true });
-    await checkRestored(context, TableName, items);
-    const found = versionsOf(items);
-    // A restore to the latest time that meets a wrong timestamp moves to a later time.
-    const problems = state.written.problemsAt(timestamp, found, { ...error, behindMs: Infinity });
-    for (const problem of [...problems, ...halfTransactions(found)]) context.violated(`${TableName}: ${problem}`);
+    await checkRestored(context, TableName, archived);
+    await context.clients[0]!.call("DeleteTable", { TableName });
   }
-  await checkAfterCorrection(context, table, (target, when) => callUntilRestored(context, target, when));
+  for (const time of [from, ...times, until]) {
+    const archived = await itemsAt(context, state, time);
+    if (archived === undefined) {
+      if (tolerance.wrongClocks === "none") context.violated(`${time} cannot be restored, although no clock was wrong`);
+      probe("a time could not be restored because of a wrong clock");
+      continue;
+    }
+    const found = versionsOf(archived);
+    for (const problem of state.written.problemsAt(time, found, tolerance)) context.violated(problem);
+    for (const problem of halfTransactions(found)) context.violated(`as of ${time} ${problem}`);
+  }
 }
 
 /** Returns a message for each item that differs from the other item of its pair. */
@@ -216,9 +265,9 @@ async function checkRestored(
 
 async function itemsAt(
   { itemsAt: read }: WorkloadContext, { uuid }: State, timestamp: number,
-): Promise<readonly Attributes[]> {
+): Promise<readonly Attributes[] | undefined> {
   if (read === undefined) throw new Error("this workload needs to read archives");
-  return read(uuid, timestamp) as Promise<readonly Attributes[]>;
+  return read(uuid, timestamp) as Promise<readonly Attributes[] | undefined>;
 }
 
 export function versionsOf(items: readonly Attributes[]): ReadonlyMap<string, Version> {

@@ -34,6 +34,7 @@ export interface DisputedTimes {
 interface Reading {
   readonly sample: ClockSample;
   readonly offsetMs: number;
+  readonly hasEcho: boolean;
   readonly sentAfter: number;
   readonly receivedAt: number;
 }
@@ -108,10 +109,13 @@ export class AgreedClock {
 
   received(node: number, sample: ClockSample): void {
     const now = this.#clock.now();
-    const sentAfter = clamp(sample.echo, this.#startedAt, now);
-    const expectedMs = this.#readingByNode.get(node)?.offsetMs ?? this.#clock.wallNow() - now;
+    // An echo from the future is that of an earlier process.
+    const hasEcho = sample.echo > 0 && sample.echo <= now + ownErrorMsMax;
+    const sentAfter = hasEcho ? clamp(sample.echo, this.#startedAt, now) : this.#startedAt;
+    const last = this.#readingByNode.get(node);
+    const expectedMs = last?.hasEcho === true ? last.offsetMs : this.#clock.wallNow() - now;
     const offsetMs = clamp(expectedMs, sample.wallTime - now, sample.wallTime - sentAfter);
-    this.#readingByNode.set(node, { sample, offsetMs, sentAfter, receivedAt: now });
+    this.#readingByNode.set(node, { sample, offsetMs, hasEcho, sentAfter, receivedAt: now });
   }
 
   /** Counts the clocks, and notes a jump of this node's and the start or end of a disagreement. */

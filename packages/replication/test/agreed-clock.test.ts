@@ -62,3 +62,11 @@ test("a drift between two nodes is a dispute, which is reported until it has end
   assert.notEqual(clocks[1]!.dispute(() => false), undefined);
   assert.equal(clocks[1]!.dispute(() => true), undefined);
 });
+
+test("late readings that echo an earlier process do not overrule a right clock", () => {
+  const { clocks, run, stateOf } = startNodes();
+  const late = [1, 2].map((node) => ({ node, sample: { ...clocks[node]!.sampleFor(0), echo: 60_000 } }));
+  run(2000, [1, 2]);
+  for (const { node, sample } of late) clocks[0]!.received(node, sample);
+  assert.deepEqual(stateOf(0), ["confirmed", 0]);
+});

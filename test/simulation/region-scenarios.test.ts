@@ -34,3 +34,9 @@ test("a seed determines every event in three regions", async () => {
   };
   assert.deepEqual(await trace(), await trace());
 });
+
+test("global tables survive lost disks and gray failures (npm run sim -- --seed 12 --until 5000 --scenario global-repair)", async () => {
+  const { result } = await runSimulation({ seed: "12", loadMs, scenario: "global-repair" });
+  assert.deepEqual([...result.violations, ...result.undecided], []);
+  assert.deepEqual(["lose-disk", "gray-failure"].filter((kind) => !(kind in result.faults)), []);
+});

@@ -142,12 +142,6 @@ export const harmlessMutations: readonly HarmlessMutation[] = [
     reason: "The in-memory disk is only for tests and the simulator; the same crash states occur, some more often.",
   },
   {
-    file: "packages/control-plane/src/decide/placer.ts",
-    from: "if (inZone > 0) return 1 + inZone;",
-    to: "if (inZone > 0) return 2 + inZone;",
-    reason: "Only the order of the ranks matters.",
-  },
-  {
     file: "packages/storage/src/keys/ordered-number.ts",
     from: "for (let pair = 0; pair < pairs; pair++) {",
     to: "for (let pair = 0; pair <= pairs; pair++) {",

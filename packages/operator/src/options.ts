@@ -167,7 +167,7 @@ const declarations = {
   },
   maskGrayFailures: {
     type: "boolean", default: true, processes: both,
-    help: "Leave leaders, reads and traffic on a slow node or in a slow zone, and relay no messages around a broken link",
+    help: "Leave leaders, reads and traffic on a slow node or zone, and relay no messages around a broken link",
   },
   loadShedding: {
     type: "boolean", default: true, processes: routers,

@@ -2,11 +2,12 @@
 // situation the one thing that should be asked for.
 import { test } from "node:test";
 import assert from "node:assert/strict";
+import { healthRanks } from "@azimuth/replication/health/health-rank.ts";
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import { firstToken, lastToken } from "@azimuth/placement/token.ts";
 import type { NodeState, PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
 import { ControlState } from "../src/state/control-state.ts";
-import type { GroupReport } from "@azimuth/cluster/control/node-report.ts";
+import type { GroupReport, NodeReport } from "@azimuth/cluster/control/node-report.ts";
 import { defaultAutoadminOptions, viewCluster, type Observations } from "../src/autoadmin/observations.ts";
 import type { Action } from "../src/autoadmin/action.ts";
 import { plan } from "../src/autoadmin/plan.ts";
@@ -32,6 +33,7 @@ interface Situation {
   /** Zones that differ from the default, by node. */
   readonly zones?: Readonly<Record<number, string>>;
   readonly states?: Readonly<Record<number, NodeState>>;
+  readonly health?: Readonly<Record<number, Pick<NodeReport, "rank" | "lacksSpace">>>;
   readonly corrupted?: readonly number[];
   readonly lag?: number;
   readonly learnerInitialised?: boolean;
@@ -83,7 +85,8 @@ function observe(situation: Situation, record: PartitionRecord): Observations {
   const reports = new Map([...zoneByNode.keys()].map((node) => {
     const groups = members.filter((member) => nodeOfReplica(member) === node).map(reportOf);
     const receivedAt = situation.silent?.includes(node) ? now - 60_000 : now - 100;
-    return [node, { report: { node, incarnation: "", session: "", sequence: 1, groups }, receivedAt }] as const;
+    const report = { node, incarnation: "", session: "", sequence: 1, groups, ...situation.health?.[node] };
+    return [node, { report, receivedAt }] as const;
   }));
   const lastTransferByGroup = new Map();
   const times = { leadingSince: 0, lastBalanceAt: now, lastBusyAt: -Infinity };
@@ -123,6 +126,13 @@ const situations: readonly (readonly [string, Situation, readonly object[]])[] =
     [{ kind: "transfer-leader", group: 1, to: 1 }]],
   ["it leads, and a follower responds to it but sends no reports",
     { record: underWay, group: { learners: [fresh] }, leader: 3, silent: [1], silentRespond: true },
+    [{ kind: "transfer-leader", group: 1, to: 2 }]],
+  ["it leads, and a follower lacks disk space",
+    { record: underWay, group: { learners: [fresh] }, leader: 3, health: { 1: { lacksSpace: true } } },
+    [{ kind: "transfer-leader", group: 1, to: 2 }]],
+  ["it leads, and would reject the only follower with disk space as slow",
+    { record: underWay, group: { learners: [fresh] }, leader: 3,
+      health: { 1: { rank: healthRanks.slow }, 2: { lacksSpace: true } } },
     [{ kind: "transfer-leader", group: 1, to: 2 }]],
   ["the group has done it", { record: underWay, group: { voters: [1, 2, fresh] } },
     [{ operation: "RecordMembership", partition: 1, configEpoch: 1, configIndex: 1000, voters: [1, 2, fresh] }]],

@@ -90,8 +90,7 @@ export function createReporter(deps: ReporterDeps): Reporter {
       return [groupReportOf(status, damaged.has(group), partition?.statistics, more, partition?.metered)];
     });
     const { number: node, incarnation } = deps.identity();
-    // A node without disk space still serves reads, but is the last choice for a new replica.
-    const health = deps.lacksSpace?.() === true ? { ...host.health(), rank: healthRanks.verySlow } : host.health();
+    const health = deps.lacksSpace?.() === true ? { ...host.health(), lacksSpace: true } : host.health();
     const disputedTimes = host.agreedClock.dispute(() =>
       [...deps.tables()].filter(hasLiveRecovery).every(({ recovery }) => isInDispute(recovery)));
     const times = { wallTime: host.agreedClock.wallNow(), ...(disputedTimes && { disputedTimes }) };

@@ -106,6 +106,8 @@ export interface NodeReport {
   /** The node's health (replication's health-rank.ts); both are absent for a healthy node. */
   readonly rank?: number;
   readonly isDegraded?: boolean;
+  /** True if the node's disk is nearly full. It still serves reads, but is the last choice for a new replica. */
+  readonly lacksSpace?: boolean;
 }
 
 /** Builds the report of one group from the replication host's view of it. */

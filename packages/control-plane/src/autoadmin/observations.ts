@@ -136,7 +136,11 @@ export function viewCluster(
       if (record === undefined) return silence(node) >= options.nodeDeadAfterMs;
       return record.retired === true || silence(node) >= options.nodeDeadAfterMs;
     },
-    rankOf: (node) => (isSilent(node) ? healthRanks.stalled : rankOf(observations.reports.get(node)?.report)),
+    rankOf(node) {
+      if (isSilent(node)) return healthRanks.stalled;
+      const report = observations.reports.get(node)?.report;
+      return report?.lacksSpace === true ? healthRanks.verySlow : rankOf(report);
+    },
     group: (id) => groups.get(id) ?? unseen,
   };
 }

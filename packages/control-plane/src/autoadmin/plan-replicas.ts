@@ -15,7 +15,7 @@
 import { buggify } from "@azimuth/foundation/buggify.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
 import { createRing, type Ring } from "@azimuth/placement/ring.ts";
-import { healthiest } from "@azimuth/replication/health/health-rank.ts";
+import { healthiest, rankOf as announcedRankOf } from "@azimuth/replication/health/health-rank.ts";
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import { sameMembers } from "@azimuth/raft/membership/configuration.ts";
 import type { ConfigChangeStep } from "@azimuth/raft/types.ts";
@@ -164,7 +164,10 @@ function hasCaughtUp(view: ClusterView, leader: GroupReport, add: number): boole
 function moveLeadership(view: ClusterView, record: PartitionRecord, leader: GroupReport): Action | undefined {
   const transferCandidates = leader.progress.filter((other) => other.active && leader.voters.includes(other.replica))
     .filter((other) => !view.isSilent(nodeOfReplica(other.replica)));
-  const successor = healthiest(transferCandidates, (other) => view.rankOf(nodeOfReplica(other.replica)))
+  // The leader accepts only a successor of the best rank that its peers announce, which ignores disk space.
+  const accepted = healthiest(transferCandidates, (other) =>
+    announcedRankOf(view.observations.reports.get(nodeOfReplica(other.replica))?.report));
+  const successor = healthiest(accepted, (other) => view.rankOf(nodeOfReplica(other.replica)))
     .toSorted((left, right) => right.match - left.match)[0];
   if (successor === undefined) return undefined;
   const instruction = { kind: "transfer-leader" as const, group: record.partition, to: successor.replica };

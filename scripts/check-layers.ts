@@ -27,15 +27,19 @@ const layersByGroup = {
     history: 2,
     workloads: 3, harness: 3,
     "zonal-service": 4, problems: 4,
-    drills: 5,
-    console: 6, "host-agent": 6, explore: 6,
-    simulation: 7, "local-cluster": 7,
-    lab: 8, experiments: 8,
-    cli: 9,
+    runs: 6, "host-agent": 6, explore: 6,
+    drills: 7,
+    console: 8,
+    simulation: 9, "local-cluster": 9,
+    lab: 10, experiments: 10,
+    cli: 11,
   },
 };
 
 const layerOf: Readonly<Record<string, number>> = Object.assign({}, ...Object.values(layersByGroup));
+
+/** The files of `drills` that `experiments` may import: the file format, and the checker of its assertions. */
+const interfaceOfDrills = ["/spec/drill.ts", "/spec/file/drill-file.ts", "/judge/judge-record.ts"];
 
 export interface Violation {
   readonly path: string;
@@ -53,7 +57,7 @@ export function findDocumentedLayers({ path, text }: SourceFile): readonly Viola
   let heading = "";
   for (const [index, row] of text.split("\n").entries()) {
     if (row.startsWith("### ")) heading = row.slice(4);
-    const [, layer, names] = /^\| (\d) \| ((?:`[a-z-]+`(?:, )?)+) \|/.exec(row) ?? [];
+    const [, layer, names] = /^\| (\d+) \| ((?:`[a-z-]+`(?:, )?)+) \|/.exec(row) ?? [];
     for (const [, name] of names?.matchAll(/`([^`]+)`/g) ?? []) {
       documented.set(name as string, { layer: Number(layer), line: index + 1, group: heading });
     }
@@ -101,6 +105,9 @@ function checkImport(path: string, owner: string | undefined, target: string): s
   if (owner === undefined) return undefined;
   if (to === owner) return isTest(path) ? undefined : `imports its own package by name: ${target}`;
   if (isTest(path)) return undefined;
+  if (owner === "experiments" && to === "drills" && !interfaceOfDrills.includes(match[2] ?? "")) {
+    return `imports ${target}, which is internal to drills`;
+  }
   const maySimulate = owner === "lab" || owner === "experiments";
   if (to === "simulation" && !maySimulate) return "imports the simulation, which only tests and scripts may";
   if (groupOf(to) === "Tools" && groupOf(owner) !== "Tools") return `is in the database and imports the tool ${to}`;

@@ -2,7 +2,7 @@
 // emulator on its loopback address, so nothing can redirect them. A table that the cluster has is left alone.
 //   node deploy/compose/copy-tables.ts --from http://aws-others:4566 --to http://aws:4566
 import { openForDeclaredTables } from "@azimuth/console/control/open-database.ts";
-import type { ServiceDeps } from "@azimuth/drills/run/load/service-client.ts";
+import type { ServiceDeps } from "@azimuth/runs/loads/service-client.ts";
 import { parseFlags } from "@azimuth/foundation/flags.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import { createRealRandom } from "@azimuth/foundation/real-random.ts";

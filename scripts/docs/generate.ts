@@ -6,7 +6,9 @@ import { settingsSchemaPath } from "@azimuth/cli/settings/settings-flags.ts";
 import { root } from "../source-files.ts";
 import { chartSchema } from "./chart-schema.ts";
 import { commandsPage } from "./commands-page.ts";
+import { drillSchema } from "./drill-schema.ts";
 import { environmentPage, processVariablesPage } from "./environment-page.ts";
+import { experimentsPage } from "./experiments-page.ts";
 import { faultsPage } from "./faults-page.ts";
 import { optionsPage } from "./options-page.ts";
 import { problemsPage } from "./problems-page.ts";
@@ -17,11 +19,12 @@ import { tolerancesPage } from "./tolerances-page.ts";
 export function generatedPages(): ReadonlyMap<string, string> {
   const pages = {
     commands: commandsPage, options: optionsPage, environment: environmentPage, faults: faultsPage,
-    tolerances: tolerancesPage, problems: problemsPage,
+    tolerances: tolerancesPage, problems: problemsPage, experiments: experimentsPage,
   };
   return new Map(Object.entries(pages).map(([name, page]) => [`docs/reference/${name}.md`, page()]))
     .set("docs/internals/process-variables.md", processVariablesPage())
     .set("deploy/helm/azimuth/values.schema.json", chartSchema())
+    .set("drill.schema.json", drillSchema())
     .set(settingsSchemaPath, settingsSchema());
 }
 

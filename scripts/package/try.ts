@@ -140,6 +140,7 @@ async function pack(): Promise<string> {
   const own = [
     ...exercises.trim().split("\n"), ...manual.trim().split("\n"),
     "LICENSE", "README.md", "package.json", "azimuth.schema.json", "packages/cli/bin/azimuth.js", "proto/azimuth.proto",
+    "drill.schema.json",
     "docker-compose.yml",
     ...hooks.trim().split("\n").map((path) => `dist/${path}`),
   ];

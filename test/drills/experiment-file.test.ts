@@ -16,6 +16,7 @@ steady: 2s
 steps: [{ fault: pause, target: leader of Items, for: 6s }]
 recovery: 2s
 vary: { cluster.electionTimeout: [2500ms] }
+measures: [failoverMs]
 repeat: 1
 `);
   const command = [join(import.meta.dirname, "../../packages/cli/bin/azimuth.js"), "drill", "run", "real.yaml"];
@@ -25,4 +26,26 @@ repeat: 1
   const report = readFileSync(join(cwd, "drill-reports/real/1-2500ms/run-1.json"), "utf8");
   assert.match(report, /\d\d keys were read back, and 0 could not be read; 0 lost/);
   assert.ok(JSON.parse(report).stats.during.longestMs > 1_800, stdout);
+  assert.ok(JSON.parse(report).measures.failoverMs > 1_800, stdout);
+  assert.match(stdout, /time to a new leader/);
+});
+
+test("a check measures steps on nodes and chosen targets on real processes as in the simulation", (context) => {
+  const cwd = mkdtempSync(join(tmpdir(), "azimuth-experiment-"));
+  context.after(() => rmSync(cwd, { recursive: true, force: true }));
+  writeFileSync(join(cwd, "both.yaml"), `name: both
+cluster: { partitions: 1, routers: 1, failureTimeout: 5s }
+load: { counter: 10 }
+steady: 1s
+steps: [{ fault: pause, target: follower of drill-counters, for: 1s }, { node: add, target: az-2 }, { at: 3s, node: lose, target: node-2 }]
+recovery: 1s
+measures: [movedReplicas, movedBytes]
+assertions: [{ fullReplicationMs: { min: 3s, max: 10min } }]
+repeat: 1
+`);
+  const command = [join(import.meta.dirname, "../../packages/cli/bin/azimuth.js"), "simulate", "both.yaml", "--check"];
+  const { status, stdout, stderr } = spawnSync(process.execPath, command, { cwd, encoding: "utf8" });
+  assert.equal(status, 0, stdout + stderr);
+  assert.match(stdout, /replicas moved +1 +1 +0%/);
+  assert.match(stdout, /movedBytes was not measured in 1 run, because it needs simulated machines/);
 });

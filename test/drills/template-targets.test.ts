@@ -10,7 +10,7 @@ import { findMissingEvidence } from "@azimuth/drills/run/timed/alarm-evidence.ts
 import { resolveTargets } from "@azimuth/drills/run/timed/resolve-targets.ts";
 import { isCatalogFault } from "@azimuth/drills/spec/drill.ts";
 import { readFisTemplate } from "@azimuth/drills/spec/fis/template-drill.ts";
-import { ServiceClient } from "@azimuth/drills/run/load/service-client.ts";
+import { ServiceClient } from "@azimuth/runs/loads/service-client.ts";
 import { planRegions } from "@azimuth/drills/spec/region-plan.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import { createRealRandom } from "@azimuth/foundation/real-random.ts";

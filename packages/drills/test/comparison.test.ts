@@ -4,15 +4,15 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import { noUsage, type TableOrIndexUsage } from "@azimuth/operator/capacity-report.ts";
+import { measures } from "@azimuth/runs/measures/all-measures.ts";
+import { planRuns } from "@azimuth/runs/sweep/plan-runs.ts";
+import { isClearlyBelow, rangeOf } from "@azimuth/runs/sweep/ranges.ts";
 import { compareVariants, type Comparison } from "../src/judge/compare/comparison.ts";
 import { comparisonHtml } from "../src/report/compare/comparison-html.ts";
 import { comparisonJunit } from "../src/report/compare/comparison-junit.ts";
-import { measures } from "../src/judge/compare/measures.ts";
-import { drillOfVariant, planRuns, variantsOf } from "../src/run/plan-runs.ts";
-import { isClearlyBelow, rangeOf } from "../src/judge/compare/ranges.ts";
 import { summarizeRun, type RunSummary } from "../src/judge/compare/run-summary.ts";
 import { readSavedReport } from "../src/judge/compare/saved-report.ts";
-import type { Drill } from "../src/spec/drill.ts";
+import { drillOfVariant, repeatOf, sweepOf, variantsOf, type Drill } from "../src/spec/drill.ts";
 import { readDrillFile } from "../src/spec/file/drill-file.ts";
 import { verdictJson } from "../src/report/legacy-names.ts";
 import { consumedBetween } from "../src/evidence/consumed-capacity.ts";
@@ -75,7 +75,8 @@ test("an invalid variant is reported with its own line", () => {
 
 test("the variants alternate, and share the seed of each repeat", () => {
   const order = (text: string, seed: number): string =>
-    planRuns(drillOf(`${head}${text}`), seed).map((run) => `${"ABC".charAt(run.variant)}${run.seed}`).join(" ");
+    planRuns({ ...sweepOf(drillOf(`${head}${text}`)), repeat: repeatOf(drillOf(`${head}${text}`)), seed })
+      .map((run) => `${"ABC".charAt(run.point)}${run.seed}`).join(" ");
   assert.equal(order("variants: [name: a, name: b]", 1), "A1 B1 B2 A2 A3 B3 B4 A4 A5 B5");
   assert.equal(order("variants: [name: a, name: b, name: c]\nrepeat: 2", 7), "A7 B7 C7 C8 B8 A8");
   assert.equal(order("repeat: 2", 2 ** 32 - 1), "A4294967295 A0");

@@ -2,9 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
-import type { ResilienceAssertion } from "../src/spec/drill.ts";
+import { inOneRegion, type ResilienceAssertion } from "../src/spec/drill.ts";
 import { readDrillFile } from "../src/spec/file/drill-file.ts";
-import { inOneRegion } from "../src/measure/regions/one-region.ts";
 import { reportHtml } from "../src/report/report-html.ts";
 import { reportJunit } from "../src/report/report-junit.ts";
 import { verdictText } from "../src/report/report-text.ts";

@@ -5,10 +5,10 @@ import { setImmediate as turn } from "node:timers/promises";
 import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";
+import { ServiceClient, type UnansweredCall } from "@azimuth/runs/loads/service-client.ts";
 import { callsOf } from "../src/evidence/traffic/calls.ts";
-import { recordsOfUnanswered, type UnansweredCall } from "../src/evidence/traffic/unanswered-calls.ts";
+import { recordsOfUnanswered } from "../src/evidence/traffic/unanswered-calls.ts";
 import { measureUnanswered } from "../src/measure/resilience/unanswered-requests.ts";
-import { ServiceClient } from "../src/run/load/service-client.ts";
 
 test("each attempt keeps its own wait and cause, so a timeout or a reset is no refused connection", async () => {
   const clock = new ManualClock();

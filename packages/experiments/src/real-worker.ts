@@ -5,7 +5,7 @@ import { measureModel } from "./capacity-report/measure-model.ts";
 import type { Point } from "./plan/experiment.ts";
 import { abortedRun, judgeRun } from "./run/judge-run.ts";
 import { performRun } from "./run/perform-run.ts";
-import type { AnyResult } from "./run/run-record.ts";
+import type { AnyResult } from "./run/run-result.ts";
 
 export interface WorkerTask {
   readonly point: Point | CapacityPoint;

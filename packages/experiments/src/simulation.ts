@@ -1,16 +1,17 @@
 // Gives `azimuth simulate` one interface to both models, the simulated cluster and the capacity model: the runs to
 // perform, their estimated cost, and their reports.
 import type { Drill } from "@azimuth/drills/spec/drill.ts";
+import { capacityMeasureNames } from "@azimuth/runs/measures/all-measures.ts";
 import type { CapacityFile } from "./capacity-file/capacity-file.ts";
 import type { InputFiles } from "./capacity-plan/input-files.ts";
 import { estimateModelCost, planCapacity, type CapacityPoint } from "./capacity-plan/plan-capacity.ts";
 import { capacityHtml } from "./capacity-report/capacity-html.ts";
 import { leadLines, periodsCsv, summarizeCapacity, type CapacityRun } from "./capacity-report/capacity-results.ts";
-import { capacityMeasureNames } from "./measures.ts";
 import type { Experiment, Point } from "./plan/experiment.ts";
 import type { ExperimentSpec } from "./plan/experiment-file.ts";
 import { estimateCpuSeconds, estimateMemoryBytes } from "./plan/limits.ts";
 import { planExperiment } from "./plan/plan-experiment.ts";
+import { withCheck, type RealRuns } from "./report/real-results.ts";
 import { summarize, type AnyResults, type AnyRun, type FinishedRun } from "./report/results.ts";
 import { runsCsv, seriesCsv } from "./report/results-csv.ts";
 import { resultsHtml } from "./report/results-html.ts";
@@ -21,7 +22,7 @@ export interface Simulation {
   /** The memory of one worker. */
   readonly memoryBytes: number;
   /** `runs` are of this experiment, and `source` is the text of its file. */
-  report(runs: readonly AnyRun[], source: string): Report;
+  report(runs: readonly AnyRun[], source: string, real?: RealRuns): Report;
 }
 
 export interface Report {
@@ -44,8 +45,9 @@ function ofCluster(drill: Drill): Simulation {
   const experiment = planExperiment(drill);
   return {
     experiment, cpuSeconds: estimateCpuSeconds(experiment), memoryBytes: estimateMemoryBytes(experiment),
-    report(runs: readonly FinishedRun[], source) {
-      const results = summarize(experiment, runs);
+    report(runs: readonly FinishedRun[], source, real) {
+      const simulated = summarize(experiment, runs);
+      const results = real === undefined ? simulated : withCheck(simulated, real);
       const [html, csv] = [resultsHtml(results, source), runsCsv(results)];
       return { results, lead: [], textByExtension: { html, csv, "series.csv": seriesCsv(results) } };
     },

@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
+import { capacityMeasureNames, measures } from "@azimuth/runs/measures/all-measures.ts";
+import { planRuns } from "@azimuth/runs/sweep/plan-runs.ts";
 import type { CapacityPoint } from "../src/capacity-plan/plan-capacity.ts";
 import { measureModel } from "../src/capacity-report/measure-model.ts";
-import { capacityMeasureNames, measures } from "../src/measures.ts";
-import { runsOf } from "../src/plan/experiment.ts";
 import { drillOf, simulationOf } from "./simulate.ts";
 
 const head = "name: test\nmodel: capacity\n";
@@ -14,7 +14,7 @@ const inputsOf = async (text: string) => (await simulationOf(text)).experiment.p
 
 async function simulate(text: string) {
   const { experiment, report } = await simulationOf(head + text);
-  const runs = runsOf(experiment).map((run) => ({ ...run, ...measureModel(experiment.points[run.point] as CapacityPoint, run.seed) }));
+  const runs = planRuns(experiment).map((run) => ({ ...run, ...measureModel(experiment.points[run.point] as CapacityPoint, run.seed) }));
   return { runs, ...report(runs, text).textByExtension };
 }
 

@@ -1,15 +1,15 @@
 // Tests that an answer of the capacity model names what it depends on, and that it follows the developer guide's rules.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { planRuns } from "@azimuth/runs/sweep/plan-runs.ts";
 import type { CapacityPoint } from "../src/capacity-plan/plan-capacity.ts";
 import { measureModel } from "../src/capacity-report/measure-model.ts";
-import { runsOf } from "../src/plan/experiment.ts";
 import { simulationOf } from "./simulate.ts";
 
 async function predict(source: string, duration = "2min") {
   const { experiment, report } = await simulationOf(`name: test\nmodel: capacity\nduration: ${duration}\n${source}`);
   const point = experiment.points[0] as CapacityPoint;
-  const run = { ...runsOf(experiment)[0]!, ...measureModel(point, 1) };
+  const run = { ...planRuns(experiment)[0]!, ...measureModel(point, 1) };
   return { ...run, point, text: run.answer!.join("\n"), files: () => report([run], source).textByExtension };
 }
 

@@ -1,10 +1,11 @@
-// Tests of the planning of experiments: sweeps, refusals, the same file on a real cluster, and the manual's tables.
+// Tests of the planning of experiments: sweeps, refusals, the same file on a real cluster, and the editors' schema.
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { test } from "node:test";
-import { drillOfVariant, variantsOf } from "@azimuth/drills/run/plan-runs.ts";
-import { measureNames, measures } from "../src/measures.ts";
-import { settingsOf } from "../src/plan/cluster-settings.ts";
+import { drillOfVariant, isBound, variantsOf } from "@azimuth/drills/spec/drill.ts";
+import { Ajv } from "ajv";
+import { parse } from "yaml";
+import { planCheck } from "../src/plan/plan-check.ts";
 import { checkForRealCluster, startOptionsOf } from "../src/plan/real-cluster.ts";
 import { drillOf, plan, simulationOf } from "./simulate.ts";
 
@@ -27,7 +28,7 @@ variants: [{ name: a }, { name: b, cluster: { replicas: 5 }, load: { retries: 0 
 vary: { steps.0.for: [1s, 3s] }`);
   const { values, cluster, load, nodeSteps, durationMs } = points[3]!;
   assert.deepEqual([values, cluster.nodesPerZone, cluster.replicas], [["3s", "b"], 2, 5]);
-  assert.deepEqual([load?.kv.readPercent, load?.kv.retries, nodeSteps[0]?.atMs, durationMs], [90, 0, 3_000, 18_000]);
+  assert.deepEqual([load?.kv?.readPercent, load?.kv?.retries, nodeSteps[0]?.atMs, durationMs], [90, 0, 3_000, 18_000]);
 });
 
 test("sizes count in powers of 1,024, and bits in powers of 1,000", () => {
@@ -59,16 +60,22 @@ for (const [text, message] of [
   ["load: { kv: 1000, itemSize: 400KB }", /the limit is 1 GB/],
   ["load: { kv: 100 }\nsteady: 50min\nrepeat: 50\nvary: { cluster.zones: [1, 2] }", /of CPU time/],
   ["cluster: { tableSize: 10TB }\nsteps: [{ fault: wipe, target: node-1 }]", /copying the replicas takes more/],
-  ["load: { shop: 5 }", /only the load kv/],
+  ["load: { orders: 5 }", /the load orders needs a real cluster/],
   ["run: ./app", /"run" needs a real cluster/],
   ["steps: [{ command: ls }]", /the step "command" needs a real cluster/],
   ["steps: [{ fault: kill, target: az-4, for: 1s }]", /no target "az-4"; use az-1 to az-3, node-1 to node-3/],
   ["steps: [{ fault: kill, target: leader of Orders, for: 1s }]", /no target "leader of Orders"/],
   ["steps: [{ fault: slow-disk, ms: 5, target: router-1, for: 1s }]", /does not apply to router-1/],
   ["steps: [{ node: lose, target: 4 random nodes }]", /the cluster has 3/],
-  ["assertions: [{ findings: 0 }]", /but not findings/],
+  ["assertions: [{ discarded: 0 }]", /the assertion discarded needs a real cluster/],
+  ["assertions: [{ speed: 1 }]", /unknown assertion "speed"/],
+  ["assertions: [{ costDollars: 1 }]", /unknown assertion "costDollars"/],
+  ["assertions: [{ failoverMs: 500 }]", /failoverMs must be a time/],
+  ["assertions: [{ p99Ms: {} }]", /p99Ms needs a limit/],
+  ["assertions: [{ elections: { min: 2, max: 1 } }]", /above its "max"/],
+  ["vary: { cluster.zones: [3] }\nassertions: [{ elections: 0, where: { cluster.zones: 2 } }]", /line 2: .* matches no run/],
   ["steps: [{ fault: responses, effect: lost, table: Orders, for: 1s }]", /only the table Items, and not Orders/],
-  ["steps: [{ fault: endpoint, effect: silent, operation: Query, for: 1s }]", /only GetItem and PutItem, and not Query/],
+  ["load: { kv: 5 }\nsteps: [{ fault: endpoint, effect: silent, operation: Query, for: 1s }]", /only GetItem and PutItem, and not Query/],
   ["steps: [{ fault: responses, effect: lost, caller: alice, for: 1s }]", /anonymous; remove "caller"/],
   ["measures: [speed]", /no measure "speed"/],
 ] as const) {
@@ -87,8 +94,6 @@ test("a real cluster refuses by name what it cannot imitate", () => {
     ["vary: { cluster.syncTime: [1ms, 2ms] }", /cluster\.syncTime/],
     ["vary: { cluster.replicas: [3, 5] }", /cluster\.replicas/],
     ["cluster: { nodesPerZone: 9 }", /cluster\.nodesPerZone above 8/],
-    ["steps: [{ node: add }]", /"node: add"/],
-    ["steps: [{ fault: kill, target: 2 random nodes, for: 1s }]", /"2 random nodes"/],
   ] as const) assert.throws(() => checkForRealCluster(drillsOf(text)), message);
 });
 
@@ -101,8 +106,38 @@ test("each built-in experiment is valid, and the guide has its question", async 
   }
 });
 
-test("the reference defines every measure and every field of the cluster", () => {
-  const page = read("docs/reference/experiments.md");
-  for (const name of measureNames) assert.ok(page.includes(`| \`${name}\` | ${measures[name].meaning} |`), name);
-  for (const name of Object.keys(settingsOf())) assert.ok(page.includes(`\`${name}\``), name);
+test("a bound has its measure's unit and direction, and applies only where it says", () => {
+  const { points } = plan(`vary: { cluster.zones: [2, 3] }
+assertions: [{ availabilityPercent: 99.5%, where: { cluster.zones: 3 } }, { movedBytes: 1KB }, { amplification: { min: 2 } }]`);
+  assert.deepEqual(points.map(({ assertions }) => assertions.length), [2, 3]);
+  assert.deepEqual(points[1]?.assertions.filter(isBound).map(({ min, max }) => [min, max]),
+    [[99.5, undefined], [undefined, 1_024], [2, undefined]]);
+});
+
+test("a step takes the units of the cluster's settings", () => {
+  assert.equal(plan("steps: [{ fault: pause, target: node-1, for: 0.5h }]").points[0]?.faults[0]?.fault.forMs, 1_800_000);
+});
+
+test("a check takes a few points that real processes can have, and names the settings that they cannot", () => {
+  const check = (name: string) => planCheck({ kind: "cluster", file: drillOf(read(`drills/experiments/${name}.yaml`)) });
+  assert.deepEqual(["failover", "zones"].map((name) => check(name).points.map(({ point }) => point)), [[0, 2, 5, 7], [4]]);
+  assert.match(check("failover").limitations.join(), /cannot have cluster\.zoneLatency/);
+  assert.match(check("zones").limitations.join(), /cluster\.zones or .* cluster\.replicas, which leaves 1 of 9/);
+  assert.throws(() => check("distance"), /no point, .* cluster\.zoneLatency/);
+});
+
+test("the editors' schema accepts every built-in file, and rejects what the reader rejects", () => {
+  const isValid = new Ajv({ allowUnionTypes: true, strictTypes: false }).compile(JSON.parse(read("drill.schema.json")));
+  const files = readdirSync(new URL("drills", root), { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".yaml"));
+  for (const file of files) assert.ok(isValid(parse(read(`drills/${file}`))), `${file}: ${JSON.stringify(isValid.errors)}`);
+  for (const text of [
+    "stedy: 1s", "cluster: { replicas: 4 }", "cluster: { zoneLatency: 5 }", "measures: [speed]", "assertions: [speed: 1]",
+    "load: { kv: 5, key: 1 }", "steps: [{ fault: kil }]",
+  ]) {
+    assert.ok(!isValid(parse(`name: a\n${text}`)), text);
+    assert.throws(() => drillOf(text), /line/);
+  }
+  const fields = Object.keys(JSON.parse(read("drill.schema.json")).else.properties);
+  assert.throws(() => drillOf("unknown: 1"), ({ message }: Error) =>
+    message.split("one of ")[1]!.split(", ").every((name) => fields.includes(name)));
 });

@@ -1,13 +1,15 @@
 // Tests of an experiment's outcome and reports, on short runs.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { valueText } from "../src/measures.ts";
+import { defineLoad } from "@azimuth/runs/loads/load.ts";
+import { outageOf } from "@azimuth/runs/measures/request-measures.ts";
+import { valueText } from "@azimuth/runs/measures/units.ts";
 import { measureAxis, variableAxis } from "../src/report/axes.ts";
+import { differenceTable, withCheck } from "../src/report/real-results.ts";
 import { spreadTexts, summarize } from "../src/report/results.ts";
 import { runsCsv, seriesCsv } from "../src/report/results-csv.ts";
 import { resultsHtml } from "../src/report/results-html.ts";
 import { abortedRun, judgeRun } from "../src/run/judge-run.ts";
-import { outageOf } from "../src/run/measure-run.ts";
 import { performRun } from "../src/run/perform-run.ts";
 import { plan, simulate } from "./simulate.ts";
 
@@ -24,9 +26,9 @@ const point = experiment.points[0]!;
 const record = await performRun(point, 1);
 const run = { point: 0, repeat: 1, seed: 1, ...judgeRun(point, record) };
 
-test("a lost write or a stale strong read fails a run, and an unread key leaves it without a verdict", () => {
-  const outcomes = [{}, { lostKeys: 1 }, { staleStrongReads: 1 }, { unreadKeys: 1 }]
-    .map((change) => judgeRun(point, { ...record, check: { ...record.check, ...change } }).outcome);
+test("a violated invariant of the load fails a run, and an unchecked one leaves it without a verdict", () => {
+  const outcomes = [{}, { passed: false }, { passed: false, problems: ["A key was lost."] }, { passed: false, isUntested: true }]
+    .map((change) => judgeRun(point, { ...record, audit: { ...record.audit!, ...change } }).outcome);
   assert.deepEqual(outcomes, ["passed", "failed", "failed", "none"]);
 });
 
@@ -48,7 +50,8 @@ test("an assertion is checked, and does not pass without requests", () => {
   assert.equal(judgeRun(limited(1), record).outcome, "failed");
   assert.equal(judgeRun(limited(100), record).outcome, "passed");
   assert.equal(judgeRun(limited(100), { ...record, requests: [] }).outcome, "none");
-  const requests = [true, false].map((hasSucceeded) => ({ ...record.requests[0]!, hasSucceeded }));
+  const requests = (["completed", "error"] as const)
+    .map((outcome) => ({ ...record.requests[0]!, attempts: [{ ...record.requests[0]!.attempts[0]!, outcome }] }));
   const outcomes = [49, 50].map((percentMax) =>
     judgeRun({ ...point, assertions: [{ kind: "errors", percentMax }] }, { ...record, requests }).outcome);
   assert.deepEqual(outcomes, ["failed", "passed"]);
@@ -104,4 +107,32 @@ test("a plot names its variables in words, and the table by their fields", () =>
   for (const name of ["table.indexes.ByStatus.writeUnits", "keys.customerId", "load.0.put"]) {
     assert.equal(variableAxis({ name, texts: ["1"], numbers: [1] }).title, name);
   }
+});
+
+test("real runs are drawn on the simulated curve, with their differences and what they could not measure", () => {
+  const at = (p50Ms: number) => ({ ...run, measures: { p50Ms } });
+  const simulated = summarize({ ...experiment, repeat: 1, measures: ["p50Ms", "movedBytes"] }, [at(30), { ...at(5), point: 1 }]);
+  const real = { ...at(40), unmeasured: { movedBytes: "simulated machines" }, report: "a/run-1.html" };
+  const checked = withCheck(simulated, { limitations: [], runs: [real] });
+  assert.deepEqual(differenceTable(checked)[1]?.slice(2), ["p50 latency", "40 ms", "30 ms", "-25%"]);
+  assert.deepEqual(checked.check?.limitations, ["movedBytes was not measured in 1 run, because it needs simulated machines."]);
+  assert.match(resultsHtml(checked, source), /href="\.\/a\/run-1\.html"[^>]*><title>real: 40 ms, seed 1<\/title><path class="real"/);
+  assert.doesNotMatch(resultsHtml(checked, source), /<img|NaN/);
+  const outcomes = [{ runs: [real] }, { runs: [{ ...real, outcome: "failed" as const }] }, { runs: [], why: "Stopped." }]
+    .map((runs) => withCheck(simulated, { limitations: [], ...runs }).outcome);
+  assert.deepEqual(outcomes, ["passed", "failed", "none"]);
+});
+
+test("a simulation finds the bug of a new load that counts a retried write twice", async () => {
+  const update = { UpdateExpression: "ADD hits :one", ExpressionAttributeValues: { ":one": { N: "1" } } };
+  defineLoad({
+    name: "hits", tables: { Hits: ["page"] },
+    create: () => ({
+      act: async (client) => void await client.call("UpdateItem", { TableName: "Hits", Key: { page: { S: "a" } }, ...update }),
+      audit: async () => ({ passed: true, message: "" }),
+    }),
+  });
+  const planned = plan("steady: 1s\nrecovery: 0s\nassertions: [findings: 0]\nsteps: [{ fault: responses, effect: lost, nth: 2, for: 1s }]");
+  const own = { ...planned.points[0]!, load: { name: "hits", perSecond: 10 } };
+  assert.deepEqual(judgeRun(own, await performRun(own, 1)).assertions, [{ name: "no findings", result: "failed", actual: "1 found" }]);
 });

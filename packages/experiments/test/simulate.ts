@@ -1,7 +1,7 @@
 // Plans and runs experiments in the test's own process.
 import { readDrillFile } from "@azimuth/drills/spec/file/drill-file.ts";
+import { planRuns } from "@azimuth/runs/sweep/plan-runs.ts";
 import type { InputFiles } from "../src/capacity-plan/input-files.ts";
-import { runsOf } from "../src/plan/experiment.ts";
 import { readExperimentFile } from "../src/plan/experiment-file.ts";
 import { planExperiment } from "../src/plan/plan-experiment.ts";
 import { summarize } from "../src/report/results.ts";
@@ -26,7 +26,7 @@ export const plan = (text: string) => planExperiment({ repeat: 1, ...drillOf(tex
 export async function simulate(text: string) {
   const experiment = plan(text);
   const runs = [];
-  for (const run of runsOf(experiment)) {
+  for (const run of planRuns(experiment)) {
     const point = experiment.points[run.point]!;
     runs.push({ ...run, ...judgeRun(point, await performRun(point, run.seed)) });
   }

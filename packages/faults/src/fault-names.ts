@@ -2,7 +2,7 @@
 // duration.
 import { findCatalogEntry } from "./catalog.ts";
 import type { FaultDefinition } from "./fault-definition.ts";
-import type { CurrentFault, Fault, FaultKind } from "./fault.ts";
+import type { CurrentFault, Fault, FaultKind, FaultSpec } from "./fault.ts";
 import { describeRamp } from "./ramp.ts";
 
 export function definitionOf(kind: FaultKind): FaultDefinition<Fault> & { readonly name: string } {
@@ -74,4 +74,10 @@ export function withKnownStart(fault: CurrentFault, previous: readonly PolledFau
   const known = previous.find(({ id, reportedSince, processes }) =>
     id === fault.id && (reportedSince === fault.since || processes.length !== fault.processes.length));
   return { ...fault, since: known?.since ?? fault.since, reportedSince: fault.since };
+}
+
+export type RequestFault = Extract<FaultSpec, { readonly kind: "answers" | "endpoint" | "stale-reads" }>;
+
+export function isRequestFault(fault: FaultSpec): fault is RequestFault {
+  return fault.kind === "answers" || fault.kind === "endpoint" || fault.kind === "stale-reads";
 }

@@ -1,12 +1,11 @@
 // Parses durations as people write them in drill files (500ms, 10s, 1.5s, 2min), and writes durations for the reports
 // of drills (0.4 s, 12 s, 3 min).
-
-const unitsMs: Readonly<Record<string, number>> = { ms: 1, s: 1_000, min: 60_000 };
+import { parseQuantity } from "./quantity.ts";
 
 /** Returns milliseconds, or undefined if the text is not a duration. */
 export function parseDuration(text: unknown): number | undefined {
-  const [, amount, unit = ""] = /^(\d+(?:\.\d+)?) ?(ms|s|min)$/.exec(String(text).trim()) ?? [];
-  return amount === undefined ? undefined : Math.round(Number(amount) * (unitsMs[unit] as number));
+  const ms = parseQuantity(String(text), "time");
+  return ms === undefined ? undefined : Math.round(ms);
 }
 
 /** Formats a duration, rounded for reading: "0.4 s", "12 s", "3 min". */

@@ -21,3 +21,9 @@ export function parseQuantity(text: unknown, dimension: Dimension): number | und
   const factor = factorByUnit[dimension].get(unit);
   return factor === undefined ? undefined : Number(amount) * factor;
 }
+
+/** Returns the JSON Schema of the values that `parseQuantity` accepts. */
+export function quantitySchema(dimension: Dimension): object {
+  const units = [...factorByUnit[dimension].keys()].join("|");
+  return { anyOf: [{ type: "string", pattern: `^\\d+(\\.\\d+)? ?(${units})$` }, { const: 0 }] };
+}

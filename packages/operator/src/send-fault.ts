@@ -6,6 +6,7 @@ import {
   definitionOf, isEligible, isNetworkFault, isReplicationFault, mergeFaults,
 } from "@azimuth/faults/fault-names.ts";
 import { parseFault } from "@azimuth/faults/parse-fault.ts";
+import { busiestLeader, tableLedBy } from "@azimuth/faults/targets.ts";
 import { isRegionName } from "@azimuth/regions/region-names.ts";
 import type { ActedReport, AgentRequest, DamageResult } from "./agent-commands.ts";
 import { askAgents } from "./ask-agents.ts";
@@ -39,7 +40,6 @@ export interface HealedReply extends FaultsReply {
 
 const pluralByKind: Readonly<Record<string, string>> = { "storage-node": "storage nodes", "request-router": "routers" };
 const notHealed = "A fault that was injected there lasts until its time is up, the agent restarts, or you heal again.";
-const leaderPattern = /^leader of (.+)$/;
 
 /** Injects a fault. Returns 200 with the fault, 400 or 404 for an invalid request, or 502 if an agent failed. */
 export async function sendFault(deps: FaultDeps, sources: FaultSources, value: unknown): Promise<HttpReply> {
@@ -88,7 +88,7 @@ export async function endFaults(
 /** Returns the tables that the fault names in a target of the form "leader of TABLE". */
 export function tablesLedIn(spec: FaultSpec): readonly string[] {
   const places = [spec.target, "from" in spec ? spec.from : undefined];
-  return places.flatMap((place) => leaderPattern.exec(place ?? "")?.[1] ?? []);
+  return places.flatMap((place) => tableLedBy(place) ?? []);
 }
 
 function faultsIn(reply: unknown): readonly CurrentFault[] {
@@ -105,7 +105,7 @@ async function resolveTargets(
   const targetsLeader = tablesLedIn(spec).length > 0;
   const known = targetsLeader ? await status() : undefined;
   const sideOf = (place: string | undefined): Side => {
-    const [, table] = leaderPattern.exec(place ?? "") ?? [];
+    const table = tableLedBy(place);
     if (table === undefined) return { place, processes: processesIn(sources, place) };
     const leader = leaderOf(table, known as ClusterStatus);
     return { place, processes: leader === undefined ? [] : processesIn(sources, leader) };
@@ -154,12 +154,11 @@ function withCanonicalPlaces(sources: FaultSources, spec: FaultSpec): FaultSpec 
 /** Returns the node that leads most of a table's partitions. */
 function leaderOf(table: string, { partitions }: ClusterStatus): string | undefined {
   const leaders = partitions.filter((partition) => partition.table === table).flatMap(({ leader }) => leader ?? []);
-  const counts = [...Map.groupBy(leaders, (name) => name)].map(([name, led]) => ({ name, count: led.length }));
-  return counts.toSorted((left, right) => right.count - left.count || (left.name < right.name ? -1 : 1))[0]?.name;
+  return busiestLeader(leaders.toSorted());
 }
 
 function unknownTarget(place: string | undefined, sources: FaultSources): string {
-  const [, table] = leaderPattern.exec(place ?? "") ?? [];
+  const table = tableLedBy(place);
   if (table !== undefined) return `There is no table ${table}, or none of its partitions has a leader now.`;
   const members = processesIn(sources);
   const zones = new Set(members.flatMap(({ zone }) => zone ?? []));

@@ -38,16 +38,17 @@ export async function measureExperiments(options: ExperimentOptions): Promise<vo
 }
 
 /** Runs `azimuth simulate` on a file with these fields. */
-export async function simulateDrill(fields: object, options: ExperimentOptions) {
+export async function simulateDrill(fields: object, options: ExperimentOptions, flags: readonly string[] = []) {
   const file = join(options.directory, "bench.yaml");
   writeFileSync(file, JSON.stringify({ name: "bench", ...fields }));
-  const cost = await runSimulate(file, options);
+  const cost = await runSimulate(file, options, flags);
   return { ...cost, results: JSON.parse(readFileSync(join(options.directory, "bench.json"), "utf8")) as Results };
 }
 
-async function runSimulate(file: string, { directory, isInterrupted }: ExperimentOptions) {
+async function runSimulate(file: string, options: ExperimentOptions, flags: readonly string[] = []) {
+  const { directory, isInterrupted } = options;
   const began = performance.now();
-  const words = ["packages/cli/src/main.ts", "simulate", file, "--reports", directory];
+  const words = ["packages/cli/src/main.ts", "simulate", file, "--reports", directory, ...flags];
   const command = startChild(process.execPath, words, root);
   const exit = once(command.process, "exit");
   let megabytes = 0;

@@ -8,7 +8,6 @@ import { depsOfCluster, type ReachableCluster } from "@azimuth/drills/run/cluste
 import type { Drill } from "@azimuth/drills/spec/drill.ts";
 import type { DrillDeps } from "@azimuth/drills/run/drill-deps.ts";
 import { stepTitles } from "@azimuth/drills/run/timed/drill-stages.ts";
-import { loadNames } from "@azimuth/drills/spec/load-names.ts";
 import type { RunningDrill } from "@azimuth/drills/run/timed/run-drill.ts";
 import { builtInDrillAliases } from "@azimuth/drills/spec/legacy-names.ts";
 import { seedMax } from "@azimuth/faults/catalog.ts";
@@ -101,6 +100,7 @@ export class DrillManager {
       name, description: drill.description, load: drill.load?.name ?? null, steps: stepTitles(drill),
       plannedMs: plannedMs(drill),
     }));
+    const { loadNames } = await import("@azimuth/runs/loads/all-loads.ts");
     return { status: 200, body: { drills, loads: loadNames } };
   }
 
@@ -120,7 +120,7 @@ export class DrillManager {
     this.#isStarting = true;
     try {
       const isByHand = name === undefined && document === undefined;
-      const drill = name === allName ? undefined : isByHand ? manualDrill(load, perSecond)
+      const drill = name === allName ? undefined : isByHand ? await manualDrill(load, perSecond)
         : await (document === undefined ? this.#find(name) : readDrillDocument(document));
       if (typeof drill === "string") return failure(400, drill);
       const { runner } = this.orders;
@@ -237,7 +237,8 @@ export class DrillManager {
 const nothingRuns = failure(409, "No drill is running.");
 
 /** Returns a manual drill, or an error message if the request is invalid. */
-function manualDrill(load: unknown, perSecond: unknown): Drill | string {
+async function manualDrill(load: unknown, perSecond: unknown): Promise<Drill | string> {
+  const { loadNames } = await import("@azimuth/runs/loads/all-loads.ts");
   const isOwn = load === undefined || load === null;
   if (!isOwn && !(loadNames as readonly unknown[]).includes(load)) {
     return `"load" must be one of ${loadNames.join(", ")}.`;

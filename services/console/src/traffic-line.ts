@@ -8,11 +8,11 @@
 import { hasFailed } from "@azimuth/drills/evidence/traffic/injected-effects.ts";
 import { estimateClockOffset } from "@azimuth/drills/evidence/traffic/router-clock.ts";
 import { isFailure } from "@azimuth/drills/evidence/traffic/calls.ts";
-import type { TimeBucket } from "@azimuth/drills/measure/time-buckets.ts";
-import { percentileOf } from "@azimuth/drills/measure/percentile.ts";
-import type { UnansweredCall } from "@azimuth/drills/evidence/traffic/unanswered-calls.ts";
+import type { UnansweredCall } from "@azimuth/runs/loads/service-client.ts";
+import { percentileOf } from "@azimuth/runs/measures/percentile.ts";
 import type { RecentTraffic } from "@azimuth/operator/availability/assess-availability.ts";
 import { ownAgents, type BriefRequests, type RequestRecord } from "@azimuth/operator/request-record.ts";
+import type { TimeBucket } from "@azimuth/runs/report/timeline.ts";
 
 /** The statistics of one second, including the maximum latency. */
 export interface TrafficSecond extends TimeBucket {

@@ -1,7 +1,7 @@
 // The deadline of the client that creates the tables of `--tables`.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { ServiceDeps } from "@azimuth/drills/run/load/service-client.ts";
+import type { ServiceDeps } from "@azimuth/runs/loads/service-client.ts";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import { openForDeclaredTables } from "../src/control/open-database.ts";
 

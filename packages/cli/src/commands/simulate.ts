@@ -6,18 +6,19 @@ import { jsonFlag, parseWholeNumber } from "./common.ts";
 export const simulate = defineCommand({
   name: "simulate",
   summary: "Run an experiment on a simulated cluster, and plot the result",
-  details: "The experiment is a drill file with the load kv. It runs on virtual time and needs no running cluster. " +
-    "Without an argument, the command lists the built-in experiments. Ctrl-C keeps the finished runs. " +
+  details: "The experiment is a drill file with a built-in load. It runs on virtual time and needs no running " +
+    "cluster. Without an argument, the command lists the built-in experiments. Ctrl-C keeps the finished runs. " +
     "See docs/guides/experiments.md. With `model: capacity`, the file predicts the throttling of a table at its " +
     "full size; see docs/guides/predict-throttling.md.\n\n" +
     "Exit codes: 0 all runs passed their checks, 1 a run failed, 2 the experiment was refused or is incomplete.",
   arguments: [{
-    name: "EXPERIMENT", optional: true, description: "A drill file, or the name of a built-in experiment",
+    name: "EXPERIMENT", optional: true, description: "A drill file, or the name of a built-in experiment or drill",
     complete: async () =>
       (await import("../experiments/experiment-files.ts")).builtInExperiments().map(({ name }) => name),
   }],
   flags: {
     copy: { description: "Write the built-in experiment to a file in this folder, instead of running it" },
+    check: { description: "Also run up to four points on real processes, once or --repeat times, and compare them" },
     seed: { value: "N", description: "The seed of the first repeat (default: the file's, or 1)" },
     repeat: { value: "N", description: "The number of runs for each value (default: the file's, or 5)" },
     jobs: { value: "N", description: "The number of runs at a time (default: one for each core, if memory allows)" },
@@ -28,6 +29,7 @@ export const simulate = defineCommand({
     ["azimuth simulate", "List the built-in experiments"],
     ["azimuth simulate failover", "Plot the time to a new leader against the election timeout"],
     ["azimuth simulate failover --copy", "Write failover.yaml, to change it"],
+    ["azimuth simulate failover --check", "Draw runs on real processes on the simulated curves"],
     ["azimuth simulate launch", "Show whether a new table throttles on launch day"],
   ],
   errorExitCode: 2,
@@ -36,6 +38,7 @@ export const simulate = defineCommand({
       (flags[name] === undefined ? undefined : parseWholeNumber(name, flags[name], min, max));
     return {
       kind: "simulate", file, reports: flags.reports, copies: flags.copy === true, json: flags.json === true,
+      checks: flags.check === true,
       seed: whole("seed", 0, seedMax), repeat: whole("repeat", 1, 1_000), jobs: whole("jobs", 1, 256),
     };
   },

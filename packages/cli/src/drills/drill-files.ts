@@ -6,7 +6,7 @@ import { assertionsForScenarios } from "@azimuth/drills/spec/file-assertions.ts"
 import { callsScenario, callsTitle, fillIn, type Scenario } from "@azimuth/drills/spec/scenarios.ts";
 import type { Drill } from "@azimuth/drills/spec/drill.ts";
 import { readDrillFile } from "@azimuth/drills/spec/file/drill-file.ts";
-import { withLineFeeds } from "@azimuth/drills/spec/file/white-space.ts";
+import { withLineFeeds } from "@azimuth/runs/file/white-space.ts";
 import { TemplateError } from "@azimuth/drills/spec/fis/template.ts";
 import { readFisTemplate, type TemplateOptions } from "@azimuth/drills/spec/fis/template-drill.ts";
 import { builtInDrillAliases } from "@azimuth/drills/spec/legacy-names.ts";

@@ -4,7 +4,7 @@ import { setupFailure } from "@azimuth/drills/run/application.ts";
 import type { Drill } from "@azimuth/drills/spec/drill.ts";
 import type { DrillDeps } from "@azimuth/drills/run/drill-deps.ts";
 import { databaseOf } from "@azimuth/drills/run/load/client-database.ts";
-import { ServiceClient } from "@azimuth/drills/run/load/service-client.ts";
+import { ServiceClient } from "@azimuth/runs/loads/service-client.ts";
 import { checkerName } from "@azimuth/operator/request-record.ts";
 import { CallWatcher } from "@azimuth/drills/run/record/call-watcher.ts";
 import { draftJourneys } from "@azimuth/drills/run/record/draft.ts";

@@ -3,7 +3,7 @@
 import { accessSync, constants, existsSync, mkdtempSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, parse as parsePath, relative, resolve } from "node:path";
-import { excessOfYaml } from "@azimuth/drills/spec/file/yaml-limits.ts";
+import { excessOfYaml } from "@azimuth/runs/file/yaml-limits.ts";
 import { CommandSecrets } from "@azimuth/drills/run/record/command-secrets.ts";
 import { harText, readHar } from "@azimuth/drills/run/record/har.ts";
 import { drillText, type DrillHead } from "@azimuth/drills/run/record/journey-text.ts";

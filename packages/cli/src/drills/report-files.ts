@@ -1,5 +1,5 @@
 // Names and writes the report files of drills and of their comparisons.
-import { appendFileSync, mkdirSync, writeFileSync } from "node:fs";
+import { appendFileSync, existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { gzipSync } from "node:zlib";
 import type { Comparison } from "@azimuth/drills/judge/compare/comparison.ts";
@@ -46,9 +46,20 @@ export function writeHistory(path: string, lines: Iterable<string>): void {
 }
 
 /** Writes the HTML and JSON reports, and returns the path of the first. `path` has no extension. */
-export function writeComparison(path: string, comparison: Comparison): string {
-  writeFiles(path, { html: comparisonHtml(comparison), json: indented(comparison) });
+export function writeComparison(path: string, comparison: Comparison, sweep?: { html: string; style: string }): string {
+  writeFiles(path, { html: comparisonHtml(comparison, sweep), json: indented(comparison) });
   return `${path}.html`;
+}
+
+/** Renames the reports at `path` if the other engine has written them, because both use the name of the file. */
+export function keepOtherReports({ warn, invocation }: CommandContext, path: string, own: "real" | "simulated"): void {
+  const earlier = existsSync(`${path}.series.csv`) ? "simulated" : "real";
+  if (earlier === own || !existsSync(`${path}.html`)) return;
+  for (const extension of ["html", "json", "csv", "series.csv", "check.csv"]) {
+    const [from, to] = [`${path}.${extension}`, `${path}.${earlier}.${extension}`];
+    writing(() => (existsSync(from) ? renameSync(from, to) : rmSync(to, { force: true })));
+  }
+  warn(`The report of the ${earlier} runs is now ${invocation.shown(`${path}.${earlier}.html`)}.`);
 }
 
 /** Creates the folder of `path`, and writes a file for each extension. */

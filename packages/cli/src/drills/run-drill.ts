@@ -13,7 +13,7 @@ import type { DrillVerdict } from "@azimuth/drills/judge/drill-verdict.ts";
 import { drillMsMax } from "@azimuth/drills/spec/file/drill-file.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
 import { defaultTimeScale, type TemplateOptions } from "@azimuth/drills/spec/fis/template-drill.ts";
-import { usesGlobalTable } from "@azimuth/drills/spec/load-names.ts";
+import { usesGlobalTable } from "@azimuth/runs/loads/all-loads.ts";
 import { verdictText, visibleLines } from "@azimuth/drills/report/report-text.ts";
 import { runToEnd } from "@azimuth/drills/run/run-commands.ts";
 import { startDrill, type DrillOptions, type RunningDrill } from "@azimuth/drills/run/timed/run-drill.ts";
@@ -23,9 +23,10 @@ import type { GuardSpec, ProgramOptions } from "@azimuth/harness/guard/guard.ts"
 import { commandText, type CommandLine } from "@azimuth/harness/programs/program.ts";
 import { startRealProgram } from "@azimuth/harness/programs/real-program.ts";
 import { isRunning, type ClusterChoice } from "./choose-cluster.ts";
+import { eventsSince, nodeChangesOf } from "./cluster-access.ts";
 import { findDrill, observingDrill } from "./drill-files.ts";
 import { publishDrill, type ConsoleAddress } from "./publish-drill.ts";
-import { exitCodes, fileNameOf, reportsFolder, writeHistory, writeReports } from "./report-files.ts";
+import { exitCodes, fileNameOf, keepOtherReports, reportsFolder, writeHistory, writeReports } from "./report-files.ts";
 import { withService } from "./service-options.ts";
 import { hostService, type ContainerOptions } from "./host-service.ts";
 import { connect } from "../cluster/cluster-client.ts";
@@ -217,6 +218,7 @@ async function runAndReport(context: CommandContext, { deps, console }: OpenedCl
   if (plan.report === undefined) {
     print(verdictText(verdict, context));
     const path = join(reportsFolder(context, plan.reports), fileNameOf(verdict.drill.name));
+    keepOtherReports(context, path, "real");
     print(`Report: ${invocation.shown(writeReports(path, verdict))}\n`);
     writeHistory(path, historyLines?.() ?? []);
   } else {
@@ -238,6 +240,7 @@ async function openDeps(context: CommandContext, { where, temporary }: ClusterCh
     clock: createRealClock(), random: createRealRandom(), runCommand: undefined,
     fetchJson: temporary?.fetchJson ?? withKeptConnections(fetchJsonOf(directory)), readCpu,
   };
+  const readEvents = (since: number) => eventsSince(connect(context, where), since);
   const url = consoleOf(where, environment);
   if (url !== undefined) {
     const service = remoteService(environment);
@@ -245,7 +248,7 @@ async function openDeps(context: CommandContext, { where, temporary }: ClusterCh
     await connect(context, where).status();
     const fetchJson = withConsoleLogin(own.fetchJson, url, environment);
     const drillId = environment["AZIMUTH_DRILL_ID"];
-    return { deps: depsOfConsole({ ...own, fetchJson }, url, service), console: { url, drillId } };
+    return { deps: { ...depsOfConsole({ ...own, fetchJson }, url, service), readEvents }, console: { url, drillId } };
   }
   const cluster = readLocalCluster(directory);
   if (cluster === undefined) {
@@ -256,8 +259,10 @@ async function openDeps(context: CommandContext, { where, temporary }: ClusterCh
   }
   const login = cluster.inherited?.hasLogin ? environment["AZIMUTH_LOGIN"]
     : cluster.tls?.isStrict ? makeLogin(tlsFolder(directory)) : undefined;
-  const deps = depsOfCluster(own, { ...cluster, omitsLongPages: true }, findService(invocation, environment, where));
-  return { deps, console: { url: cluster.console, login } };
+  const sources = { ...cluster, nodes: [...cluster.nodes], omitsLongPages: true };
+  const deps = depsOfCluster(own, sources, findService(invocation, environment, where));
+  const nodes = temporary && nodeChangesOf(context, directory, sources);
+  return { deps: { ...deps, readEvents, nodes }, console: { url: cluster.console, login } };
 }
 
 async function watchDrill(

@@ -4,7 +4,7 @@ import { rmSync } from "node:fs";
 import {
   settingsVariable, type CommandSettings, type ExperimentProgress,
 } from "@azimuth/console/experiments/command-protocol.ts";
-import { valueText } from "@azimuth/experiments/measures.ts";
+import { valueText } from "@azimuth/runs/measures/units.ts";
 import { CommandError } from "../command-error.ts";
 
 export interface ConsoleParent {

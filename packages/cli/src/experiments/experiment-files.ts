@@ -1,7 +1,8 @@
 // Finds, lists and copies the files of `azimuth simulate`: the user's own, and the built-in experiments.
 import { existsSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
-import { withLineFeeds } from "@azimuth/drills/spec/file/white-space.ts";
+import { builtInDrillAliases } from "@azimuth/drills/spec/legacy-names.ts";
+import { withLineFeeds } from "@azimuth/runs/file/white-space.ts";
 import { ExperimentError } from "@azimuth/experiments/plan/experiment-error.ts";
 import { readExperimentFile, type ExperimentSpec } from "@azimuth/experiments/plan/experiment-file.ts";
 import { fileBytesMax } from "@azimuth/foundation/real-input-file.ts";
@@ -24,12 +25,14 @@ export function builtInExperiments(): readonly { readonly name: string; readonly
   return builtInNames().map((name) => ({ name, description: readBuiltIn(name).spec.file.description }));
 }
 
-/** `file` is a path relative to `folder`, or the name of a built-in experiment. */
+/** `file` is a path relative to `folder`, or the name of a built-in experiment or drill. */
 export function readExperiment(folder: string, file: string): ExperimentFile {
   const path = resolve(folder, file);
   const isOwn = existsSync(path) && !statSync(path).isDirectory();
   if (isOwn) return readAt(path, file);
   if (builtInNames().includes(file)) return readBuiltIn(file);
+  const drill = join(root, "drills", `${builtInDrillAliases.get(file) ?? file}${extension}`);
+  if (basename(file) === file && existsSync(drill)) return readAt(drill, file);
   throw new CommandError(`There is no file ${file}, and no such built-in experiment; there are ${namesText()}.`);
 }
 

@@ -1,29 +1,32 @@
 // Runs `azimuth simulate`: plans the experiment, shows the progress of its runs, prints the table of results and writes
 // the reports. After Ctrl-C it reports the finished runs.
+import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { measures, valueText } from "@azimuth/experiments/measures.ts";
-import {
-  runsText, spreadLegend, spreadTexts, type AnyResults, type AnyRun,
-} from "@azimuth/experiments/report/results.ts";
+import { planCheck } from "@azimuth/experiments/plan/plan-check.ts";
+import { runsCsv } from "@azimuth/experiments/report/results-csv.ts";
+import { runsText, type AnyRun } from "@azimuth/experiments/report/results.ts";
 import { planSimulation, type Simulation } from "@azimuth/experiments/simulation.ts";
 import { visible } from "@azimuth/harness/data/item.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
-import { painter } from "@azimuth/harness/report/terminal-colours.ts";
 import { Ending } from "@azimuth/harness/sleep.ts";
+import { valueText } from "@azimuth/runs/measures/units.ts";
 import { CommandError } from "../command-error.ts";
 import { jsonText, type CommandContext } from "../context.ts";
-import { exitCodes, fileNameOf, reportsFolder, writeFiles } from "../drills/report-files.ts";
+import { exitCodes, fileNameOf, keepOtherReports, reportsFolder, writeFiles } from "../drills/report-files.ts";
 import { onInterrupt } from "../terminal/on-interrupt.ts";
 import { textTable } from "../text-table.ts";
 import { connectToConsole, type ConsoleParent } from "./console-parent.ts";
-import { builtInExperiments, copyExperiment, readExperiment, refuse } from "./experiment-files.ts";
+import { builtInExperiments, checking, copyExperiment, readExperiment, refuse } from "./experiment-files.ts";
 import { inputFilesIn } from "./input-files.ts";
+import { resultsText } from "./results-text.ts";
 import { defaultJobs, performRuns, type PoolOptions } from "./worker-pool.ts";
 
 export interface RunExperiment {
   /** A path, or the name of a built-in experiment. Without it, those are listed. */
   readonly file: string | undefined;
   readonly copies: boolean;
+  /** Whether some points also run on real processes. */
+  readonly checks: boolean;
   readonly json: boolean;
   readonly seed: number | undefined;
   readonly repeat: number | undefined;
@@ -33,9 +36,7 @@ export interface RunExperiment {
 
 /** The least time between two lines of progress outside a terminal. */
 const progressLinePeriodMs = 3_000;
-const sentencesMax = 8;
 const fileNameLengthMax = 100;
-const tones = { passed: "green", failed: "red", none: "yellow" } as const;
 
 /** Returns the exit code. */
 export async function runExperiment(context: CommandContext, command: RunExperiment): Promise<number> {
@@ -58,13 +59,22 @@ export async function runExperiment(context: CommandContext, command: RunExperim
   const inputs = parent === undefined ? inputFilesIn(folder) : undefined;
   const simulation = await planSimulation(spec, command, inputs).catch((error: unknown) => refuse(file, error));
   const { experiment } = simulation;
+  const check = command.checks ? checking(file, () => planCheck(spec)) : undefined;
   const path = join(reportsFolder(context, command.reports), fileNameOf(experiment.name).slice(0, fileNameLengthMax));
   // A folder that cannot be created is reported before the runs.
   writeFiles(path, {});
-  const runs = await measure(json ? { ...context, print: () => {} } : context, simulation, command.jobs, parent);
-  const { results, lead, textByExtension } = simulation.report(runs, text);
+  const progress = json ? { ...context, print: () => {} } : context;
+  const runs = await measure(progress, simulation, command.jobs, parent);
+  const isComplete = runs.length === experiment.points.length * experiment.repeat;
+  const sweep = { ...experiment, repeat: command.repeat ?? 1, file, path };
+  const real =
+    check && isComplete ? await (await import("./run-check.ts")).runCheck(progress, check, sweep) : undefined;
+  const { results, lead, textByExtension } = simulation.report(runs, text, real);
   const document = `${JSON.stringify(results)}\n`;
+  keepOtherReports(context, path, "simulated");
   writeFiles(path, { ...textByExtension, json: document });
+  if (real === undefined) rmSync(`${path}.check.csv`, { force: true });
+  else writeFiles(path, { "check.csv": runsCsv({ ...results, runs: real.runs }) });
   const files = `Report: ${invocation.shown(`${path}.html`)}, with .csv, .series.csv and .json beside it\n`;
   print(json ? document : `${resultsText(results, lead, context)}${files}`);
   return exitCodes[results.outcome];
@@ -103,22 +113,4 @@ function progressPrinter({ print, columns, now }: CommandContext, planned: numbe
     printedAt = now();
     print(`${line}\n`);
   };
-}
-
-function resultsText(results: AnyResults, lead: readonly string[], { colour }: CommandContext): string {
-  const paint = painter(colour);
-  const head = [...results.variables, ...results.measures.map((name) => measures[name].label)];
-  const rows = results.points.map((point) => [
-    ...point.values.map((value) => visible(value)),
-    ...results.measures.map((name) => spreadTexts(name, point))
-      .map(([centre, range]) => (range === "" ? centre : `${centre} (${range})`)),
-  ]);
-  const sentences = [...results.problems, ...results.notes];
-  return `${[
-    ...lead.map((line) => visible(line)),
-    "", textTable(head.map((cell) => paint(visible(cell), "bold")), rows), "", spreadLegend(results),
-    ...sentences.slice(0, sentencesMax).map((sentence) => paint(visible(sentence), "yellow")),
-    ...(sentences.length > sentencesMax ? [`The report has ${sentences.length - sentencesMax} more notes.`] : []),
-    paint(results.summary, tones[results.outcome]),
-  ].join("\n")}\n`;
 }

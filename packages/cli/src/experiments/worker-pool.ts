@@ -1,13 +1,14 @@
 // Distributes the runs of an experiment over worker processes. A worker that dies costs only its current run.
 import { spawn, type ChildProcess } from "node:child_process";
 import os from "node:os";
-import { runsOf, type Experiment, type PlannedRun } from "@azimuth/experiments/plan/experiment.ts";
+import type { Experiment } from "@azimuth/experiments/plan/experiment.ts";
 import type { WorkerMessage, WorkerTask } from "@azimuth/experiments/real-worker.ts";
 import type { AnyRun } from "@azimuth/experiments/report/results.ts";
 import { abortedRun } from "@azimuth/experiments/run/judge-run.ts";
-import type { AnyResult } from "@azimuth/experiments/run/run-record.ts";
+import type { AnyResult } from "@azimuth/experiments/run/run-result.ts";
 import type { Ending } from "@azimuth/harness/sleep.ts";
 import { compileCache, programArguments } from "@azimuth/local-cluster/installation.ts";
+import { planRuns, type PlannedRun } from "@azimuth/runs/sweep/plan-runs.ts";
 
 type Point = WorkerTask["point"];
 
@@ -34,7 +35,7 @@ export function defaultJobs(bytesPerJob: number): number {
 
 export async function performRuns(experiment: Experiment<Point>, options: PoolOptions): Promise<readonly AnyRun[]> {
   const { jobs, ending, onProgress } = options;
-  const waiting = [...runsOf(experiment)];
+  const waiting = [...planRuns(experiment)];
   const finished: AnyRun[] = [];
   const virtualMsByRun = new Map<PlannedRun, number>();
   const report = (): void => onProgress(finished.length, [...virtualMsByRun.values()][0]);

@@ -25,11 +25,13 @@ export interface LocalDeps extends ProgressDeps {
   readonly directory: string;
 }
 
+export type PlanDeps = Pick<LocalDeps, "fetchJson" | "directory" | "print">;
+
 const reloadMs = 60_000;
 
 export async function addNode(deps: LocalDeps, manager: NodeManager, zone: string): Promise<void> {
   const { print } = deps;
-  const name = await withPlan(deps, (cluster) => start(deps, cluster, zone));
+  const name = await withPlan(deps, (cluster) => startNode(deps, cluster, zone));
   print(`${name} is running in ${zone}, and replicas are moving to it. Ctrl-C ends only this report.\n`);
   let replicas = 0;
   let down: readonly string[] = [];
@@ -45,7 +47,7 @@ export async function addNode(deps: LocalDeps, manager: NodeManager, zone: strin
 
 /** Changes the plan while holding the lock on the directory. */
 export async function withPlan<Result>(
-  { directory, print }: LocalDeps, change: (cluster: LocalCluster) => Promise<Result>,
+  { directory, print }: PlanDeps, change: (cluster: LocalCluster) => Promise<Result>,
 ): Promise<Result> {
   const release = await lockDirectory(directory, (pid) =>
     print(`Another command (process ${pid}) is using ${directory}; waiting for it.\n`));
@@ -58,7 +60,7 @@ export async function withPlan<Result>(
   }
 }
 
-async function start(deps: LocalDeps, cluster: LocalCluster, zone: string): Promise<string> {
+export async function startNode(deps: PlanDeps, cluster: LocalCluster, zone: string): Promise<string> {
   const { directory } = deps;
   const zones = [...new Set(cluster.nodes.map((node) => node.zone))];
   if (!zones.includes(zone)) throw new CommandError(`There is no zone ${zone}; there are ${zones.join(", ")}.`);
@@ -80,7 +82,7 @@ async function start(deps: LocalDeps, cluster: LocalCluster, zone: string): Prom
 }
 
 /** Makes the host agent apply the current plan. */
-export async function reload({ fetchJson }: LocalDeps, cluster: LocalCluster): Promise<ProcessesReply> {
+export async function reload({ fetchJson }: PlanDeps, cluster: LocalCluster): Promise<ProcessesReply> {
   const url = `http://${cluster.agents[0]}/reload`;
   const result = await fetchJson(url, { method: "POST", body: {}, timeoutMs: reloadMs });
   if (result.kind === "reply" && result.status === 200) return result.body as ProcessesReply;

@@ -11,7 +11,7 @@ import { writeLocalCluster } from "@azimuth/local-cluster/local-files.ts";
 import type { LocalCluster } from "@azimuth/local-cluster/local-plan.ts";
 import { errorOf, type NodeManager } from "../cluster/cluster-client.ts";
 import { CommandError } from "../command-error.ts";
-import { withPlan, reload, type LocalDeps } from "./add-node.ts";
+import { reload, withPlan, type LocalDeps, type PlanDeps } from "./add-node.ts";
 import { withoutNode } from "@azimuth/local-cluster/change-plan.ts";
 import type { ProgressDeps } from "./drain-node.ts";
 import { replicaCounts, unknownNode } from "./replica-counts.ts";
@@ -28,7 +28,7 @@ export async function removeNode(deps: LocalDeps, manager: NodeManager, name: st
     if (node === undefined) throw unknownNode(name, cluster.nodes);
     await removeFromMap(deps, manager, { name, isPlanned: true });
     const isEmpty = await confirmEmpty(deps, node);
-    await stop(deps, cluster, name);
+    await stopNode(deps, cluster, name);
     const data = join(directory, name);
     if (isEmpty && existsSync(data)) rmSync(data, { recursive: true });
     const dataNote = isEmpty ? "its data folder is deleted"
@@ -65,7 +65,7 @@ async function confirmEmpty({ fetchJson, now }: LocalDeps, { http }: Member): Pr
   return false;
 }
 
-async function stop(deps: LocalDeps, cluster: LocalCluster, name: string): Promise<void> {
+export async function stopNode(deps: PlanDeps, cluster: LocalCluster, name: string): Promise<void> {
   const without = withoutNode(cluster, name);
   writeLocalCluster(deps.directory, without);
   await reload(deps, without);

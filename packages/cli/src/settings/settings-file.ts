@@ -1,7 +1,7 @@
 // Reads the settings file into values of flags, each with its line. It checks the keys and the shapes of all sections;
 // the command that receives a value checks its meaning (apply-settings.ts). Every error is a UsageError.
 import { resolve } from "node:path";
-import { excessOfYaml } from "@azimuth/drills/spec/file/yaml-limits.ts";
+import { excessOfYaml } from "@azimuth/runs/file/yaml-limits.ts";
 import { fileBytesMax, readInputFile } from "@azimuth/foundation/real-input-file.ts";
 import { decodeTemplate } from "@azimuth/harness/templates/document.ts";
 import { isAlias, isMap, isNode, isScalar, isSeq, LineCounter, parseDocument, type Document } from "yaml";

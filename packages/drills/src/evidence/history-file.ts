@@ -11,7 +11,7 @@ import { secretsInItems, withoutOwnValues } from "./stored-secrets.ts";
 
 const lists = [
   "log.requests", "readBack.log.requests", "readBack.regions.arrivals", "service.requests", "service.reads",
-  "service.calls", "service.serviceCalls", "service.stored.items",
+  "service.calls", "service.serviceCalls", "service.stored.items", "observed.requests",
 ] as const;
 
 type Tree = Record<string, unknown>;

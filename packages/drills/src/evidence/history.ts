@@ -2,6 +2,10 @@
 // must be read from the cluster, build-verdict.ts judges it without any I/O, and history-file.ts saves it, so that it
 // can be judged again.
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
+import type { PartitionRange } from "@azimuth/runs/cluster/cluster-view.ts";
+import type { LoadAudit } from "@azimuth/runs/loads/load.ts";
+import type { UnansweredCall } from "@azimuth/runs/loads/service-client.ts";
+import type { RunRecord, StepSpan } from "@azimuth/runs/record/run-record.ts";
 import type { Drill } from "../spec/drill.ts";
 import type { AssertionResult } from "./assertion-result.ts";
 import type { ConsumedCapacity } from "./consumed-capacity.ts";
@@ -14,7 +18,6 @@ import type { RegionsRecord } from "./replication-log.ts";
 import type { ServiceRecord } from "./service-record.ts";
 import type { Silence } from "./traffic/segments.ts";
 import type { TableDescription } from "./traffic/table-definitions.ts";
-import type { UnansweredCall } from "./traffic/unanswered-calls.ts";
 
 /** What the runner of a drill knows. */
 export interface DrillRecord {
@@ -49,6 +52,15 @@ export interface DrillRecord {
   readonly overloads?: readonly Timed[] | undefined;
   /** Present if the drill has a service. */
   readonly service?: ServiceRecord | undefined;
+  /** Present if the drill has measures. */
+  readonly observed?: Observed | undefined;
+}
+
+/** The evidence for measures that the routers' logs lack. `requests` are those of the built-in load. */
+export interface Observed extends Pick<RunRecord, "requests" | "partitions" | "events"> {
+  readonly nodeSteps: readonly StepSpan[];
+  /** The partitions at the end. */
+  readonly ranges?: readonly PartitionRange[];
 }
 
 export interface History extends DrillRecord {
@@ -95,11 +107,4 @@ export interface ApplicationResult {
   readonly signal: string | null;
   /** The last lines of its standard output and standard error. */
   readonly output: string;
-}
-
-export interface LoadAudit {
-  readonly passed: boolean;
-  /** True if it has not passed only because evidence is missing. */
-  readonly isUntested?: boolean;
-  readonly message: string;
 }

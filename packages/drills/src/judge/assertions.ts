@@ -2,6 +2,7 @@
 // assertion without evidence is untested, never passed.
 import { exitText } from "@azimuth/harness/programs/program.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
+import type { Bound } from "@azimuth/runs/measures/bounds.ts";
 import { resultOf, untested, type AssertionResult } from "../evidence/assertion-result.ts";
 import type { DrillTimes } from "../evidence/drill-times.ts";
 import type { ApplicationResult } from "../evidence/history.ts";
@@ -66,7 +67,7 @@ export interface Unrecorded {
 const hiddenLoss = "the recorded traffic stopped or collapsed, but a router that does not respond may have served it";
 
 export function checkAssertion(
-  assertion: Exclude<Assertion, AlarmAssertion | UserAssertion>, evidence: Evidence,
+  assertion: Exclude<Assertion, AlarmAssertion | UserAssertion | Bound>, evidence: Evidence,
 ): AssertionResult {
   const { stats, calls, times } = evidence;
   const [loss] = stats.trafficLosses;

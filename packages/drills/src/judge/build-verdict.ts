@@ -7,7 +7,7 @@ import type { History, ReadBackRecord } from "../evidence/history.ts";
 import { callsOf, isOfApplication, type Call } from "../evidence/traffic/calls.ts";
 import { segmentsOf, tableReplacements, type Silence } from "../evidence/traffic/segments.ts";
 import { defineTables } from "../evidence/traffic/table-definitions.ts";
-import { readTraffic, writing, type Traffic } from "../evidence/traffic/traffic.ts";
+import { readTraffic, type Traffic } from "../evidence/traffic/traffic.ts";
 import { reachedRouter, recordsOfUnanswered } from "../evidence/traffic/unanswered-calls.ts";
 import { describeWrongChecksums } from "../evidence/traffic/wrong-checksums.ts";
 import { computeCallStats } from "../measure/calls/call-stats.ts";
@@ -30,18 +30,20 @@ import { computeTimeline } from "../measure/time-buckets.ts";
 import { describeTolerance, Tolerances, type Tolerate } from "../measure/tolerances.ts";
 import { runDetectors } from "../rules/detectors/detect-findings.ts";
 import { attributeToUser } from "../rules/detectors/repeated-by-user.ts";
-import { isAlarmAssertion, isCustomAssertion, isUserAssertion } from "../spec/drill.ts";
+import { isAlarmAssertion, isBound, isCustomAssertion, isUserAssertion } from "../spec/drill.ts";
 import { injectedEffect } from "../spec/legacy-names.ts";
 import { cutOffMs } from "../spec/thresholds.ts";
 import { findMissingEvidence } from "./all/situations.ts";
 import { checkExit, type Evidence } from "./assertions.ts";
 import type { DrillVerdict, InjectedFault } from "./drill-verdict.ts";
 import { blameMachine, describeDroppedOfCalls, judgeCallAssertion } from "./excuse-overload.ts";
+import { findingEvidenceOf } from "./finding-evidence.ts";
 import { judgeUsers, type UsersJudgment } from "./judge-users.ts";
+import { withMeasures } from "./measure-history.ts";
 import { checkOf, noVerdict, outcomeOf, untestedChecks, type Check } from "./outcome.ts";
 import { checkRules, failuresFor, findProblems } from "./problems/find-problems.ts";
 import { RegionsExamination } from "./regions/examine-regions.ts";
-import { findMissingAnalysis, findUntestedFaults } from "./untested.ts";
+import { findUntestedFaults } from "./untested.ts";
 import { totalOf } from "./user-assertions.ts";
 
 export function buildVerdict(history: History): DrillVerdict {
@@ -59,12 +61,9 @@ export function buildVerdict(history: History): DrillVerdict {
   const calls = regional?.distinguish(decided) ?? [...decided, ...unanswered].sort((one, two) => one.began - two.began);
   const endpointOutages = findEndpointOutages(run.faults, decided);
   const unserved = [...traffic.unserved, ...endpointOutages];
-  const hasFinished = application?.code === 0 && application.exitedAt !== null &&
-    (drill.mayExit === true || application.exitedAt < times.faultsBegan);
-  const expectsTraffic = run.faults.length > 0 && !hasFinished && (!run.isOpenEnded || drill.steadyMs > 0);
   const assertsRecovery = drill.assertions.some(({ kind }) => kind === "recovery");
   const measured = computeCallStats(
-    calls, times, [...unserved, ...regionOutages], expectsTraffic, assertsRecovery ? tolerate : undefined);
+    calls, times, [...unserved, ...regionOutages], expectsTraffic(run), assertsRecovery ? tolerate : undefined);
   const unrecorded = {
     ...lostWithRouters(run, lost, calls), hasHiddenLoss: traffic.silent.length > 0 && measured.trafficLosses.length > 0,
     undecided: pooled.length - decided.length, wasEndpointDown: endpointOutages.length > 0 && unanswered.length === 0,
@@ -81,7 +80,11 @@ export function buildVerdict(history: History): DrillVerdict {
   const { findings, warnings, guarantees, notes, regions } = examination;
   const results = { assertions: [...users?.assertions ?? [], ...examination.assertions], findings, guarantees };
   const found = users && run.why === undefined ? checkRules(users.evidence, results) : [];
-  const assertions = [...results.assertions, ...failuresFor(found, results)];
+  const capacity = knownCapacity(run);
+  const { assertions, ...measures } = withMeasures(run, examination === unexamined ? undefined : calls, {
+    ...results, stats, resilience, times, capacity, faults: run.faults, users: users?.summary,
+    assertions: [...results.assertions, ...failuresFor(found, results)],
+  });
   // A fault has affected users' requests, or calls, or both.
   const touched = examination === unexamined && assertions.length === 0 ? []
     : run.faults.map((fault, at) => Math.max(users?.touched[at] ?? 0, (examination.touched[at] ?? 0) +
@@ -114,8 +117,7 @@ export function buildVerdict(history: History): DrillVerdict {
       : decision),
     ...(missingEvidence && { missingEvidence }),
     times, faults, stats, resilience, findings, warnings, guarantees, assertions, application, events,
-    // A router that restarts counts from zero again.
-    ...(run.capacity && traffic.gaps.length === 0 && { capacity: run.capacity }),
+    ...measures, ...(capacity && { capacity }),
     ...(regions && { regions }), timeline: computeTimeline(calls, times), tolerances: tolerances.applied,
     notes: [
       ...run.notes, ...describeOutsideLimits(run.faults, lost, times, unrecorded.silenceMs, !!run.service?.calls[0]),
@@ -124,6 +126,17 @@ export function buildVerdict(history: History): DrillVerdict {
       ...tolerances.applied.map(describeTolerance), ...(overload === undefined ? [] : [overload]),
     ],
   };
+}
+
+function expectsTraffic({ application, drill, times, faults, isOpenEnded }: History): boolean {
+  const hasFinished = application?.code === 0 && application.exitedAt !== null &&
+    (drill.mayExit === true || application.exitedAt < times.faultsBegan);
+  return faults.length > 0 && !hasFinished && (!isOpenEnded || drill.steadyMs > 0);
+}
+
+/** A router that restarts counts from zero again. */
+function knownCapacity({ log, capacity }: History): History["capacity"] {
+  return log.gaps.length === 0 ? capacity : undefined;
 }
 
 /** `lost` are the gaps of the routers that have vanished. */
@@ -217,17 +230,12 @@ function examine(
     hasComparedResponses: users?.hasCallsBetweenPrograms === true &&
       users.summary.checks.some(({ checked }) => checked > 0),
     lastOutsideFault: faults.find(({ outside, ended }) => outside && ended === seen.times.faultsEnded),
-    findings: kept.filter(({ level }) => level === "error"),
-    warnings: kept.filter(({ level }) => level === "warning"),
-    analysed: watched.flatMap(({ requests }) => requests)
-      .filter(({ request }) => isOfApplication(request))
-      .filter(({ parts, range }) => parts.length > 0 || range !== undefined).length,
-    unanalysedTables: unanalysedTablesOf(watched), missingAnalysis: findMissingAnalysis(traffic, kept), tolerate,
+    ...findingEvidenceOf(watched, traffic, kept), tolerate,
   };
   const assertions = application === null ? [] : [checkExit(application, drill.mayExit === true, seen.times)];
   const dropped: string[] = [];
   for (const assertion of drill.assertions) {
-    if (isAlarmAssertion(assertion) || isUserAssertion(assertion)) continue;
+    if (isAlarmAssertion(assertion) || isUserAssertion(assertion) || isBound(assertion)) continue;
     const isCustom = users !== undefined && isCustomAssertion(assertion);
     const judged = judgeCallAssertion(assertion, evidence, { drill, faults, overloads, log });
     assertions.push({ ...judged.result, ...(isCustom && { isCustom }) });
@@ -257,14 +265,6 @@ function examine(
       ...(ignored === 0 ? [] : [`The drill's rules ignored ${ignored} ${ignored === 1 ? "finding" : "findings"}.`]),
     ],
   };
-}
-
-/** Returns the tables of successful writes that have a recorded body, but do not fit any known table definition. */
-function unanalysedTablesOf(segments: readonly Traffic[]): readonly string[] {
-  const writes = segments.flatMap(({ calls, parsed }) => calls.flatMap(({ attempts }) => attempts)
-    .filter((record) => writing.test(record.operation) && record.status === 200 && !parsed.has(record)))
-    .filter((record) => isOfApplication(record) && (record.input ?? "") !== "");
-  return [...new Set(writes.flatMap(({ tables }) => tables))];
 }
 
 function missingTrafficReason(

@@ -1,9 +1,9 @@
-// Checks the assertions `errors` and `latency`, which drills and simulations share.
+// Checks the assertions `errors` and `latency`.
 import { durationText } from "@azimuth/harness/duration.ts";
+import { percentileOf } from "@azimuth/runs/measures/percentile.ts";
 import { resultOf, untested, type AssertionResult } from "../evidence/assertion-result.ts";
 import type { Call } from "../evidence/traffic/calls.ts";
 import type { CallStats } from "../measure/calls/call-stats.ts";
-import { percentileOf } from "../measure/percentile.ts";
 import type { Assertion } from "../spec/drill.ts";
 
 const noCalls = "no DynamoDB call was made";

@@ -1,5 +1,7 @@
 // The result of a drill (a fault experiment). judge/build-verdict.ts computes it, the files in report/ render it as
 // text, HTML and JUnit XML, and legacy-names.ts turns it into the JSON report.
+import type { Measured } from "@azimuth/runs/measures/measure-record.ts";
+import type { TimeBucket } from "@azimuth/runs/report/timeline.ts";
 import type { AssertionResult } from "../evidence/assertion-result.ts";
 import type { ConsumedCapacity } from "../evidence/consumed-capacity.ts";
 import type { TimedEvent } from "../evidence/drill-events.ts";
@@ -12,7 +14,6 @@ import type { Finding } from "../measure/findings/finding.ts";
 import type { OutsideEffects } from "../measure/outside-faults.ts";
 import type { RegionsSummary } from "../measure/regions/regions-summary.ts";
 import type { Resilience } from "../measure/resilience/resilience.ts";
-import type { TimeBucket } from "../measure/time-buckets.ts";
 import type { AppliedTolerance } from "../measure/tolerances.ts";
 import type { UsersSummary } from "../measure/users/users-summary.ts";
 import type { DrillProblem } from "../rules/drill-problem.ts";
@@ -45,7 +46,8 @@ export interface Judged {
   readonly gap?: NoVerdict | undefined;
 }
 
-export interface DrillVerdict extends Judged {
+/** It has measures if the drill lists or bounds one, or is a run of a comparison, and was checked. */
+export interface DrillVerdict extends Judged, Partial<Measured> {
   readonly version: 1;
   readonly drill: Drill;
   /** "none" means that the drill was stopped early, or a fault or an assertion is untested; `why` has the reason. */
@@ -84,12 +86,3 @@ export interface DrillVerdict extends Judged {
   /** Limitations of this verdict, for example missing requests. */
   readonly notes: readonly string[];
 }
-
-/** The parts of a verdict that a timeline shows. */
-export interface Timeline extends Pick<DrillVerdict, "times" | "timeline"> {
-  readonly faults: readonly FaultSpan[];
-  readonly stats: Pick<DrillVerdict["stats"], "calls" | "failed" | "retried">;
-  readonly users?: Pick<UsersSummary, "requests" | "failed" | "timeline" | "states"> | undefined;
-}
-
-export type FaultSpan = Pick<InjectedFault, "fault" | "began" | "ended">;

@@ -1,10 +1,10 @@
 // Checks the assertions about the users of a service. An assertion without evidence is untested, never passed.
 import { durationText } from "@azimuth/harness/duration.ts";
+import { percentileOf } from "@azimuth/runs/measures/percentile.ts";
 import type { InstancePeriod, UserRequest } from "@azimuth/zonal-service/evidence.ts";
 import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
 import { resultOf, untested, type AssertionResult } from "../evidence/assertion-result.ts";
 import type { DrillTimes } from "../evidence/drill-times.ts";
-import { percentileOf } from "../measure/percentile.ts";
 import { durationOf } from "../measure/raised-latency.ts";
 import { summarizeVerification, type Verified } from "../measure/routes/verification.ts";
 import { timeoutFailures, withoutHealthyInstance } from "../measure/users/find-causes.ts";

@@ -4,6 +4,7 @@
 // limits do not count.
 import { durationText } from "@azimuth/harness/duration.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
+import { percentileOf } from "@azimuth/runs/measures/percentile.ts";
 import type { RelayedCall, UserRequest } from "@azimuth/zonal-service/evidence.ts";
 import { busyPercentMax, type MachineLoad } from "@azimuth/zonal-service/machine-load.ts";
 import type { DrillTimes, Timed } from "../evidence/drill-times.ts";
@@ -17,7 +18,6 @@ import {
   quietMs, slowFactor, slowMs, stallMsMax, stalledPercentMax, starvedStartSecondsMin, unsentMin, unsentPercentMax,
 } from "../spec/thresholds.ts";
 import { findSlowCalls, OwnDelay } from "./own-delay.ts";
-import { percentileOf } from "./percentile.ts";
 import { durationOf } from "./raised-latency.ts";
 import { Spans, unreachableStates } from "./users/instance-activity.ts";
 import type { Cause } from "./users/users-summary.ts";

@@ -1,10 +1,10 @@
 // Finds out for how long latency stayed raised after the faults. It compares short windows with the steady state as a
 // whole, so it also sees a rise that no single call makes remarkable, as after a steady state with a long tail.
+import { percentileOf } from "@azimuth/runs/measures/percentile.ts";
 import type { DrillTimes, Timed } from "../evidence/drill-times.ts";
 import {
   latencyWindowCountMin, noticeableMs, raisedP75Factor, raisedP90Factor, windowMsMin,
 } from "../spec/thresholds.ts";
-import { percentileOf } from "./percentile.ts";
 
 export interface RaisedLatency<Each> {
   /** The last slow one of the last period of raised latency. */

@@ -1,21 +1,9 @@
 // Divides a drill into short time buckets, with the completed, failed and retried calls of each and their latency. The
-// timeline of the HTML report (report/timeline-html.ts) shows them.
+// timeline of the HTML report shows them.
+import { percentileOf } from "@azimuth/runs/measures/percentile.ts";
+import type { TimeBucket } from "@azimuth/runs/report/timeline.ts";
 import type { DrillTimes } from "../evidence/drill-times.ts";
 import { isFailure, type Call } from "../evidence/traffic/calls.ts";
-import { percentileOf } from "./percentile.ts";
-
-export interface TimeBucket {
-  /** Milliseconds since 1970. */
-  readonly from: number;
-  /** The calls that ended in this bucket without failing. */
-  readonly answered: number;
-  readonly failed: number;
-  /** The failed attempts that were retried. */
-  readonly retries: number;
-  /** The latency of the calls that ended in this bucket. */
-  readonly medianMs: number | null;
-  readonly p99Ms: number | null;
-}
 
 const bucketsWanted = 240;
 const bucketMsMin = 250;

@@ -41,7 +41,8 @@ export function legacyGuarantee({ name, result, message }: Guarantee) {
 
 function withLegacyDrillNames(drill: Drill) {
   const claims = drill.assertions.map((each) =>
-    ("max" in each ? { kind: each.kind === "findings" ? "mistakes" : each.kind, most: each.max } : each));
+    ("max" in each && each.kind !== "measure"
+      ? { kind: each.kind === "findings" ? "mistakes" : each.kind, most: each.max } : each));
   const ignore = drill.ignore?.map((rule) => ({ ...rule, kind: rule.type && legacyKind(rule.type) }));
   return { ...drill, ignore, claims };
 }

@@ -4,6 +4,7 @@
 import { durationText } from "@azimuth/harness/duration.ts";
 import { escaped } from "@azimuth/harness/report/escape.ts";
 import { htmlPage, listHtml, resultsHtml, type ResultLine } from "@azimuth/harness/report/html-page.ts";
+import { timelineHtml, timelineStyle } from "@azimuth/runs/report/timeline-html.ts";
 import type { DrillVerdict } from "../judge/drill-verdict.ts";
 import type { Latency } from "../measure/calls/call-stats.ts";
 import { groupFindings, type FindingGroup } from "../measure/findings/group-findings.ts";
@@ -14,8 +15,9 @@ import { chartsMax, evidenceHtml, problemListHtml, problemStyle } from "./proble
 import { problemsHeadline } from "./problems/problem-text.ts";
 import { serviceTitleOf, showProblemsOf } from "./problems/shown-problem.ts";
 import { discardsLinks, regionsHtml, regionsStyle } from "./regions/regions-html.ts";
-import { headlineText, recoveryText, touchedText, trafficTitle, writeOutagesText } from "./report-wording.ts";
-import { timelineHtml, timelineStyle } from "./timeline-html.ts";
+import {
+  headlineText, measureLines, recoveryText, touchedText, trafficTitle, writeOutagesText,
+} from "./report-wording.ts";
 import { serviceOutputHtml, usersHtml, usersStyle, usersSummaryLines } from "./users/users-html.ts";
 import { callsOnlyText } from "./users/users-wording.ts";
 
@@ -62,13 +64,18 @@ export function detailsHtml(verdict: DrillVerdict): string {
   return `${usersHtml(verdict)}
 ${findingsPart("<h2>Findings</h2>", "finding", findings)}
 ${regions === undefined ? "" : `${regionsHtml(regions)}\n`}${trafficPart(verdict)}
-${resiliencePart(verdict)}
+${resiliencePart(verdict)}${measuresPart(verdict)}
 ${findingsPart(`<h2>Warnings</h2>\n${warningsNote}`, "warning", warnings)}
 ${resultsPart("Assertions", assertionLines(verdict))}
 ${resultsPart("Database guarantees", guaranteeLines(verdict, true))}
 ${resultsPart("Faults", faultLines(verdict))}
 ${applicationPart(verdict)}${serviceOutputHtml(verdict)}
 ${notes.length === 0 ? "" : `<h2 id="notes">Notes</h2>\n${listHtml(notes)}`}`;
+}
+
+function measuresPart(verdict: DrillVerdict): string {
+  const lines = measureLines(verdict);
+  return lines.length === 0 ? "" : `\n<h2>Measures</h2>\n${listHtml(lines)}`;
 }
 
 function summaryPart(verdict: DrillVerdict): string {

@@ -12,7 +12,7 @@ import { resilienceText, resilienceTitle } from "../measure/resilience/resilienc
 import { timesText } from "../spec/wording.ts";
 import { problemLines, problemsHeadline } from "./problems/problem-text.ts";
 import { regionsSections } from "./regions/regions-text.ts";
-import { recoveryText, touchedText, trafficTitle, writeOutagesText } from "./report-wording.ts";
+import { measureLines, recoveryText, touchedText, trafficTitle, writeOutagesText } from "./report-wording.ts";
 import { solutionOf } from "./solutions.ts";
 import { usersSections, usersSummaryText } from "./users/users-text.ts";
 import { callsOnlyText } from "./users/users-wording.ts";
@@ -63,6 +63,7 @@ export function verdictText(verdict: DrillVerdict, { colour }: TextOptions): str
     ...section("Warnings (suspicious, but the traffic does not prove any damage)", findingLines(warnings, "yellow")),
     ...section("Database guarantees",
       guarantees.map((each) => `${guaranteeMarks[each.result]} ${each.name}: ${visible(each.message)}`)),
+    ...section("Measures", measureLines(verdict)),
     ...section("Assertions",
       assertions.map(({ name, result, actual }) => `${marks[result]} ${visibleLines(`${name}: ${actual}`)}`)),
     ...section("Notes", notes.map(visibleLines)),

@@ -1,5 +1,6 @@
 // Messages that the text report, the HTML report and the console share.
 import { durationText } from "@azimuth/harness/duration.ts";
+import { measuredText } from "@azimuth/runs/measures/measure-record.ts";
 import { lossText } from "../judge/assertions.ts";
 import type { DrillVerdict, InjectedFault } from "../judge/drill-verdict.ts";
 
@@ -70,4 +71,9 @@ export function headlineText({ assertions, guarantees }: DrillVerdict): string {
   const failures = [...counted(assertions, "assertion", "failed"), ...counted(guarantees, noun, "violated")];
   const successes = [...counted(assertions, "assertion", "passed"), ...counted(guarantees, noun, "held")];
   return (failures.length > 0 ? failures : successes).join(", ") || "Nothing failed";
+}
+
+/** Returns a line for each measure that the drill's file lists. */
+export function measureLines(verdict: DrillVerdict): readonly string[] {
+  return (verdict.drill.measures ?? []).map((name) => `${name}: ${measuredText(name, verdict)}`);
 }

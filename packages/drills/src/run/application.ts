@@ -6,8 +6,8 @@ import {
 } from "@azimuth/harness/programs/program.ts";
 import { shutDown } from "@azimuth/harness/programs/shut-down.ts";
 import { sleep, type Ending } from "@azimuth/harness/sleep.ts";
+import { LoadError } from "@azimuth/runs/loads/load.ts";
 import type { ApplicationResult } from "../evidence/history.ts";
-import { LoadError } from "./load/load.ts";
 
 export type StartApplication = (command: CommandLine) => RunningProgram;
 

@@ -119,7 +119,7 @@ export function depsOfConsole(outside: OutsideDeps, console: string, service: Se
 function depsBy(outside: OutsideDeps, api: ClusterApi): AdminDeps {
   const { keepRequests, readRequests, readUsage, regions } = api;
   return {
-    ...outside, keepRequests, readRequests, readUsage, regions,
+    ...outside, keepRequests, readRequests, readUsage, regions, readStatus: api.status,
     async inject(spec) {
       const { faults, problems } = injectedIn(await api.fault(spec));
       const hasBegun = faults.length > 0 || problems.length === 0;

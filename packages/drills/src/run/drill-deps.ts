@@ -1,16 +1,18 @@
 // The dependencies of a running drill (a fault experiment): fault injection, a DynamoDB endpoint, and the routers'
 // request logs. cluster-deps.ts implements them for a real cluster; tests use mocks.
+import type { ClusterEvent } from "@azimuth/cluster/events/cluster-event.ts";
 import type { CurrentFault, FaultSpec } from "@azimuth/faults/fault.ts";
 import type { OutsideFaults } from "@azimuth/faults/outside-fault.ts";
 import type { TableOrIndexUsage } from "@azimuth/operator/capacity-report.ts";
+import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import type { RecordedRequests } from "@azimuth/operator/request-record.ts";
+import type { ServiceDeps } from "@azimuth/runs/loads/service-client.ts";
 import type { OpenDeployment } from "@azimuth/zonal-service/deployment.ts";
 import type { CpuTimes } from "@azimuth/zonal-service/machine-load.ts";
 import type { Secrets } from "@azimuth/zonal-service/traffic/secrets.ts";
 import type { Service } from "@azimuth/operator/signed-client.ts";
 import type { RegionAccess } from "../evidence/region-access.ts";
 import type { StartApplication } from "./application.ts";
-import type { ServiceDeps } from "./load/service-client.ts";
 import type { KeptService } from "./service/kept-service.ts";
 
 export interface Injected {
@@ -44,6 +46,12 @@ export interface DrillDeps extends ServiceDeps {
   readRequests(after: Readonly<Record<string, number>>, limit?: number): Promise<readonly RecordedRequests[]>;
   /** Returns the routers' counts of consumed capacity, or undefined if one is missing. */
   readonly readUsage?: (() => Promise<readonly TableOrIndexUsage[] | undefined>) | undefined;
+  /** Returns the cluster's status. Without it, a drill can neither choose a target nor sample the partitions. */
+  readonly readStatus?: (() => Promise<ClusterStatus>) | undefined;
+  /** Returns the cluster's events since a time, or undefined if some are missing. */
+  readonly readEvents?: ((since: number) => Promise<readonly ClusterEvent[] | undefined>) | undefined;
+  /** Present on a temporary cluster, whose nodes a drill may change for ever. */
+  readonly nodes?: NodeChanges | undefined;
   /** Returns the CPU time of this machine. Without it, busy CPUs excuse no slow call. */
   readonly readCpu?: (() => CpuTimes) | undefined;
   /** Absent where the cluster cannot have several regions. */
@@ -58,6 +66,14 @@ export interface DrillDeps extends ServiceDeps {
   readonly secrets?: Secrets | undefined;
   /** Runs a `command` assertion; undefined where commands are not allowed. */
   readonly runCommand: ((command: string) => Promise<CommandResult>) | undefined;
+}
+
+/** Each function rejects with a sentence if the cluster refuses the change. */
+export interface NodeChanges {
+  /** Returns the name of the new node. */
+  add(zone: string): Promise<string>;
+  drain(names: readonly string[]): Promise<void>;
+  lose(names: readonly string[]): Promise<void>;
 }
 
 /** The dependencies that need no endpoint and no credentials. */

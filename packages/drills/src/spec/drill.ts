@@ -1,11 +1,16 @@
 // A drill is a chaos experiment: it states assertions, injects faults under load, and ends with a verdict. Drill files
 // (YAML) are parsed into this form, which the runner, the reports and the console use.
-import { describeFault } from "@azimuth/faults/fault-names.ts";
+import { definitionOf, describeFault } from "@azimuth/faults/fault-names.ts";
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import type { CommandLine } from "@azimuth/harness/programs/program.ts";
+import type { ClusterSpec } from "@azimuth/runs/cluster/cluster-settings.ts";
+import type { NodeStep } from "@azimuth/runs/cluster/node-steps.ts";
+import type { LoadSpec } from "@azimuth/runs/loads/load-spec.ts";
+import type { MeasureName } from "@azimuth/runs/measures/all-measures.ts";
+import type { Bound } from "@azimuth/runs/measures/bounds.ts";
+import { appliesTo, repeatDefault, type Sweep } from "@azimuth/runs/sweep/plan-runs.ts";
 import { isServiceFault, type ServiceFault } from "@azimuth/zonal-service/instances/conditions.ts";
 import type { ServiceSpec, TrafficSpec } from "@azimuth/zonal-service/spec.ts";
-import type { ClusterSpec } from "./cluster-spec.ts";
 import type { IgnoreRule } from "./ignore-rules.ts";
 
 export interface Drill {
@@ -44,7 +49,7 @@ export interface Drill {
   /** How long the steady state is measured before the first step. */
   readonly steadyMs: number;
   readonly steps: readonly DrillStep[];
-  /** The steps that add, drain or lose nodes, in a simulation. */
+  /** The steps that add, drain or lose nodes. */
   readonly nodeSteps?: readonly NodeStep[] | undefined;
   /** How long the traffic is watched after the last fault has ended. */
   readonly recoveryMs: number;
@@ -59,8 +64,8 @@ export interface Drill {
   readonly variants?: readonly Variant[] | undefined;
   /** The fields that `vary` sweeps. Each combination of their values is then one of `variants`. */
   readonly varied?: readonly string[] | undefined;
-  /** The measures that the reports of a simulation show first. */
-  readonly measures?: readonly string[] | undefined;
+  /** The measures that the reports show first. */
+  readonly measures?: readonly MeasureName[] | undefined;
   /** How often each variant, or the drill itself, is run. */
   readonly repeat?: number | undefined;
   /** Present if the drill was read from an experiment template of the AWS Fault Injection Service. */
@@ -74,43 +79,6 @@ export interface Drill {
     /** Whether a step whose target matches nothing is left out. Otherwise the drill has no verdict. */
     readonly skipsEmptyTargets: boolean;
   };
-}
-
-export interface LoadSpec {
-  readonly name: string;
-  /** The rate of actions, or the peak of a ramp. */
-  readonly perSecond: number;
-  readonly timeoutMs?: number;
-  readonly kv?: KvOptions;
-}
-
-export interface KvOptions {
-  /** The points of the ramp, in the order of time. A constant rate has one. */
-  readonly rate: readonly RatePoint[];
-  readonly readPercent: number;
-  readonly consistency: "strong" | "eventual";
-  readonly itemBytes: number;
-  readonly keys: number;
-  readonly distribution: "uniform" | "zipfian" | "sequential";
-  /** The exponent of the Zipfian distribution. */
-  readonly skew: number;
-  readonly retries: number;
-  readonly backoffMs: number;
-}
-
-export interface RatePoint {
-  /** The time since the start of the load. */
-  readonly atMs: number;
-  readonly perSecond: number;
-}
-
-export interface NodeStep {
-  readonly atMs: number;
-  readonly change: "add" | "drain" | "lose";
-  /** The nodes to drain or lose, or the zone of new nodes. */
-  readonly target: string | undefined;
-  /** The number of new nodes. */
-  readonly count: number;
 }
 
 /** One alternative of a comparison. It takes from the drill what it does not have itself. */
@@ -177,6 +145,7 @@ export type Assertion =
   | { readonly kind: "recovery"; readonly msMax: number }
   /** The detectors report at most this many certain findings, or warnings. */
   | { readonly kind: "findings" | "warnings"; readonly max: number }
+  | Bound
   | ResilienceAssertion
   | UserAssertion
   /** Last-writer-wins discards at most this many acknowledged writes. */
@@ -216,6 +185,56 @@ export type ResilienceAssertion =
 /** Whether the drill consists of runs on clusters of their own, whose results are compared. */
 export function isComparison({ variants, repeat, cluster, nodeSteps }: Drill): boolean {
   return (variants ?? repeat ?? cluster ?? nodeSteps) !== undefined;
+}
+
+/** Whether the drill configures or changes its cluster, which then consists of separate processes. */
+export function hasOwnCluster({ cluster, nodeSteps }: Drill): boolean {
+  return (cluster ?? nodeSteps) !== undefined;
+}
+
+/** Returns the variants. A drill that is only repeated has one, of its own name. */
+export function variantsOf(drill: Drill): readonly Variant[] {
+  return drill.variants ?? [{ name: drill.name }];
+}
+
+/** Returns the drill of a single run of the variant. */
+export function drillOfVariant({ variants, repeat: _repeat, ...drill }: Drill, variant: Variant): Drill {
+  const { name, env, load, run, service, traffic, cluster, nodeSteps, steps = drill.steps } = variant;
+  const applies = (assertion: Assertion): boolean =>
+    !isBound(assertion) || appliesTo(assertion, drill.varied ?? ["variant"], variant.values ?? [name]);
+  return {
+    ...drill, steps, ...(env && { env }), ...((load ?? run) !== undefined && { load, run }),
+    ...(service && { service }), ...(traffic && { traffic }),
+    ...(cluster && { cluster }), ...(nodeSteps && { nodeSteps }),
+    assertions: drill.assertions.filter(applies),
+    ...(drill.serviceAssertions && { serviceAssertions: drill.serviceAssertions.filter(applies) }),
+    name: variants === undefined ? drill.name : `${drill.name}: ${name}`,
+  };
+}
+
+/** Returns the varied fields, and their values in each variant. */
+export function sweepOf({ varied, variants }: Drill): Sweep {
+  if (variants === undefined) return { variables: [], points: [{ values: [] }] };
+  return { variables: varied ?? ["variant"], points: variants.map(({ name, values = [name] }) => ({ values })) };
+}
+
+/** Returns how often each variant runs on real processes. */
+export function repeatOf({ repeat, variants }: Drill): number {
+  return repeat ?? (variants === undefined ? 1 : repeatDefault);
+}
+
+/** Returns the measures that the drill lists or bounds. */
+export function namedMeasures({ measures = [], assertions }: Drill): readonly MeasureName[] {
+  return [...new Set([...measures, ...assertions.filter(isBound).map(({ measure }) => measure)])];
+}
+
+/** Whether the verdict has measures. */
+export function isMeasured(drill: Drill): boolean {
+  return drill.measures !== undefined || drill.assertions.some(isBound);
+}
+
+export function isBound(assertion: Assertion): assertion is Bound {
+  return assertion.kind === "measure";
 }
 
 /** Whether the assertion is a check that the user has written, and not a limit on a measurement. */
@@ -276,4 +295,16 @@ const userKinds: readonly string[] =
 
 export function isUserAssertion(assertion: Assertion): assertion is UserAssertion {
   return userKinds.includes(assertion.kind);
+}
+
+/**
+ * Adapts a step to a cluster of one region. Returns undefined for a step with `if: regions`. The target "region 1"
+ * becomes the whole cluster, if it can.
+ */
+export function inOneRegion(step: DrillStep): DrillStep | undefined {
+  if (step.needsRegions === true) return undefined;
+  if (!isCatalogFault(step.fault)) return step;
+  const { target, ...everywhere } = step.fault;
+  const isWhole = target === "region 1" && definitionOf(step.fault.kind).parameters["target"]?.required !== true;
+  return isWhole ? { ...step, fault: everywhere as FaultSpec } : step;
 }

@@ -6,9 +6,13 @@ export function assertionsForScenarios(file: Drill): Pick<Drill, "assertions" | 
   const { applied = [], omitted = [] } = Object.groupBy(file.serviceAssertions ?? file.assertions, (each) =>
     (isCustomAssertion(each) && !needsStop(each) ? "applied" : "omitted"));
   // Every scenario fails for a lost request or a finding anyway.
-  const names = omitted.filter(({ kind }) => kind !== "lost" && kind !== "findings").map((each) =>
-    (needsStop(each) ? "when: stopped" : each.kind.replaceAll(/[A-Z]/g, " $&").toLowerCase()));
+  const names = omitted.filter(({ kind }) => kind !== "lost" && kind !== "findings").map(writtenName);
   return { assertions: applied, ...(names.length > 0 && { omittedAssertions: [...new Set(names)] }) };
+}
+
+function writtenName(assertion: Assertion): string {
+  if (assertion.kind === "measure") return assertion.measure;
+  return needsStop(assertion) ? "when: stopped" : assertion.kind.replaceAll(/[A-Z]/g, " $&").toLowerCase();
 }
 
 function needsStop(assertion: Assertion): boolean {

@@ -1,7 +1,5 @@
 // The names that earlier versions used in drill files and in recorded requests. Both keep working.
-
-/** Current field names by their old names. */
-export type Aliases = ReadonlyMap<string, string>;
+import type { Aliases } from "@azimuth/runs/file/yaml-fields.ts";
 
 export const drillAliases: Aliases = new Map([["claims", "assertions"]]);
 

@@ -1,15 +1,8 @@
 // Matches what a drill asks for, its `regions` and `consistency`, with the regions of the cluster. A step may name
 // a region by its position, as in "region 2", so that one drill file suits any cluster.
-import { strongMembers, type Consistency } from "@azimuth/model/global-table.ts";
+import { strongMembers } from "@azimuth/model/global-table.ts";
+import type { RegionPlan } from "@azimuth/runs/loads/load-spec.ts";
 import type { Drill, StepFault } from "./drill.ts";
-
-export interface RegionPlan {
-  /** The regions that the drill uses, and in which its global tables have replicas. */
-  readonly regions: readonly [string, ...string[]];
-  /** The third member of a strongly consistent table with two replicas. */
-  readonly witness: string | undefined;
-  readonly consistency: Consistency;
-}
 
 /** The cluster lacks a region that the drill needs. The message is a sentence. */
 export class RegionsError extends Error {

@@ -20,6 +20,7 @@ export function scaleTime(drill: Drill, factor: number): Drill {
     ...drill,
     steps: drill.steps.map((step) =>
       ({ ...step, atMs: step.atMs === undefined ? undefined : scale(step.atMs), fault: scaleFault(step.fault) })),
+    ...(drill.nodeSteps && { nodeSteps: drill.nodeSteps.map((step) => ({ ...step, atMs: scale(step.atMs) })) }),
     assertions: drill.assertions.map(scaleAssertion),
     ...(drill.serviceAssertions && { serviceAssertions: drill.serviceAssertions.map(scaleAssertion) }),
   };

@@ -1,11 +1,11 @@
 // Reads a file with `model: capacity` (docs/reference/capacity-model.md). Each combination of `vary` and `variants` is
 // written into a copy of the file, which is then read as a whole. The files that it names are not opened here.
-import { clusterReaders } from "@azimuth/drills/spec/file/cluster-fields.ts";
-import { readMeasures } from "@azimuth/drills/spec/file/drill-file.ts";
-import { quantity } from "@azimuth/drills/spec/file/quantity-fields.ts";
-import { readVariants, repeatMax } from "@azimuth/drills/spec/file/variant-fields.ts";
-import { variedCopies, type PathCheck } from "@azimuth/drills/spec/file/vary-fields.ts";
-import { Fields, readText } from "@azimuth/drills/spec/file/yaml-fields.ts";
+import { settingTable } from "@azimuth/runs/cluster/setting-table.ts";
+import { quantity } from "@azimuth/runs/file/quantity-fields.ts";
+import { capacityMeasureNames, readMeasures, type MeasureName } from "@azimuth/runs/measures/all-measures.ts";
+import { readBound, refuseUnusedBounds, type Bound } from "@azimuth/runs/measures/bounds.ts";
+import { readVariants, repeatMax, variedCopies, type PathCheck } from "@azimuth/runs/sweep/vary-fields.ts";
+import { Fields, readText } from "@azimuth/runs/file/yaml-fields.ts";
 import { seedMax } from "@azimuth/faults/catalog.ts";
 import { dynamoDbLimits } from "@azimuth/simulation/capacity-model/limits.ts";
 import type { Attributes, ModelLimits } from "@azimuth/simulation/capacity-model/types.ts";
@@ -20,7 +20,8 @@ export interface CapacityFile {
   readonly description: string;
   readonly seed: number | undefined;
   readonly repeat: number | undefined;
-  readonly measures: readonly string[] | undefined;
+  readonly measures: readonly MeasureName[] | undefined;
+  readonly assertions: readonly Bound[];
   readonly variables: readonly string[];
   readonly points: readonly PointSpec[];
 }
@@ -49,7 +50,8 @@ export function readCapacityFile(root: YAMLMap, lines: LineCounter): CapacityFil
     name: fields.require("name", "a string", readText),
     description: fields.read("description", "a string", readText) ?? "",
     seed: fields.whole("seed", 0, seedMax), repeat: fields.whole("repeat", 1, repeatMax),
-    measures: readMeasures(fields),
+    measures: readMeasures(fields, capacityMeasureNames),
+    assertions: fields.list("assertions").map((node) => readAssertion(fields.member(node, "an assertion"))),
   };
   checkNames(fields, ["model", "vary", "variants"]);
   const variants = !root.has("variants") ? undefined : readVariants(fields, (own, name, node) => {
@@ -62,7 +64,15 @@ export function readCapacityFile(root: YAMLMap, lines: LineCounter): CapacityFil
   const points = copies.flatMap(({ texts, copy }) =>
     variants?.map(({ name, node }) => readPoint(fieldsOf(merged(copy, node, "")), [...texts, name])) ??
       readPoint(fieldsOf(copy), texts));
+  refuseUnusedBounds(fields, head.assertions, { variables: varied, points });
   return { ...head, variables: varied, points };
+}
+
+function readAssertion(fields: Fields): Bound {
+  const bound = readBound(fields, capacityMeasureNames);
+  if (bound !== undefined) return bound;
+  const [name = ""] = fields.names();
+  throw fields.error(name, `unknown assertion "${name}"; expected one of ${capacityMeasureNames.join(", ")}`);
 }
 
 function checkNames(fields: Fields, further: readonly string[]): void {
@@ -112,7 +122,7 @@ function readLimits(fields: Fields): ModelLimits {
   refuseFaults(fields);
   const usual = dynamoDbLimits;
   const shared = (name: "partitionReads" | "partitionWrites" | "splitSize" | "splitAfter") =>
-    clusterReaders[name](fields, name);
+    settingTable[name].read(fields, name);
   const inUnits = (ms: number | undefined, unitMs: number) => ms && Math.round(ms / unitMs);
   const limits = {
     ...usual,

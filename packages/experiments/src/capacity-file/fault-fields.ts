@@ -1,5 +1,5 @@
 // Refuses the fields that ask for a fault, wherever a file of the capacity model has them.
-import type { Fields } from "@azimuth/drills/spec/file/yaml-fields.ts";
+import type { Fields } from "@azimuth/runs/file/yaml-fields.ts";
 import { findCatalogEntry } from "@azimuth/faults/catalog.ts";
 
 export const noFaults = "the capacity model has no nodes and injects no faults";

@@ -1,7 +1,7 @@
 // Reads `keys` and `shards`: the values that each key attribute takes.
-import { readShare, readSkew } from "@azimuth/drills/spec/file/kv-fields.ts";
-import { quantity } from "@azimuth/drills/spec/file/quantity-fields.ts";
-import type { Fields } from "@azimuth/drills/spec/file/yaml-fields.ts";
+import { readSkew } from "@azimuth/runs/loads/kv-fields.ts";
+import { quantity } from "@azimuth/runs/file/quantity-fields.ts";
+import { readShare, type Fields } from "@azimuth/runs/file/yaml-fields.ts";
 import type { Attributes, Distribution } from "@azimuth/simulation/capacity-model/types.ts";
 import { isMap } from "yaml";
 

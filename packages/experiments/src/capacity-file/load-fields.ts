@@ -1,7 +1,7 @@
 // Reads `load`: one kind of request with its rate, a list of them, or `kv`, which stands for puts and gets.
-import { readKvRequests, readRate } from "@azimuth/drills/spec/file/kv-fields.ts";
-import { oneOf, quantity } from "@azimuth/drills/spec/file/quantity-fields.ts";
-import { DrillFileError, readAmount, readText, type Fields } from "@azimuth/drills/spec/file/yaml-fields.ts";
+import { readKvRequests, readRate } from "@azimuth/runs/loads/kv-fields.ts";
+import { oneOf, quantity } from "@azimuth/runs/file/quantity-fields.ts";
+import { DrillFileError, readAmount, readText, type Fields } from "@azimuth/runs/file/yaml-fields.ts";
 import type { Attributes, Distribution, RatePoint, Traffic } from "@azimuth/simulation/capacity-model/types.ts";
 import { isSeq } from "yaml";
 import { refuseFaults } from "./fault-fields.ts";

@@ -1,8 +1,6 @@
 // Reads `table`: where its definition and its sample are, and what the experiment adds to them or changes.
-import { withoutUndefined } from "@azimuth/drills/spec/file/drill-file.ts";
-import { readShare } from "@azimuth/drills/spec/file/kv-fields.ts";
-import { oneOf, quantity } from "@azimuth/drills/spec/file/quantity-fields.ts";
-import { readText, type Fields } from "@azimuth/drills/spec/file/yaml-fields.ts";
+import { oneOf, quantity } from "@azimuth/runs/file/quantity-fields.ts";
+import { readShare, readText, withoutUndefined, type Fields } from "@azimuth/runs/file/yaml-fields.ts";
 import type { KeyType } from "@azimuth/model/attribute-value.ts";
 import type { KeyAttribute, Projection, Throughput } from "@azimuth/model/table.ts";
 import type { AutoScaling } from "@azimuth/simulation/capacity-model/types.ts";

@@ -1,6 +1,6 @@
 // Decides which loads the table has already had, so that its run begins in their steady state.
+import { sumOf } from "@azimuth/runs/measures/arithmetic.ts";
 import { directionOf, Source } from "@azimuth/simulation/capacity-model/source.ts";
-import { sumOf } from "../run/measure-run.ts";
 import { contentsOf } from "./model-table.ts";
 import type { PlannedLoad, TablePlan } from "./model-traffic.ts";
 import type { Condition, Reading } from "./readings.ts";

@@ -4,8 +4,8 @@
 // A Scan or an export returns whole partition keys, each in the order of its sort keys. It therefore shows neither the
 // order of the writes nor, unless it has the whole table, how busy any partition key is. The items are also at rest:
 // values that look evenly spread may have taken turns, as dates do, or have had one value at first, as a status has.
+import { sumOf } from "@azimuth/runs/measures/arithmetic.ts";
 import type { Distribution } from "@azimuth/simulation/capacity-model/types.ts";
-import { sumOf } from "../run/measure-run.ts";
 import { countText } from "./input-text.ts";
 import type { Sample, SampledItems } from "./sample.ts";
 import type { Design } from "./table-design.ts";

@@ -1,9 +1,9 @@
 // States the model's input in sentences, so that a user can see how the files were understood.
 import type { Throughput } from "@azimuth/model/table.ts";
+import { valueText } from "@azimuth/runs/measures/units.ts";
 import type {
   Attributes, Distribution, ModelInput, ModelResource, ModelTable, Traffic,
 } from "@azimuth/simulation/capacity-model/types.ts";
-import { valueText } from "../measures.ts";
 
 const shownValuesMax = 3;
 const valueLengthMax = 60;

@@ -1,16 +1,17 @@
 // Turns a file with `model: capacity` into an experiment. It reads the files that the experiment names, each once, and
 // finds everything that makes it impossible or too large before the first run.
 import type { TableClass } from "@azimuth/capacity/cost.ts";
+import { sumOf } from "@azimuth/runs/measures/arithmetic.ts";
+import type { Bound } from "@azimuth/runs/measures/bounds.ts";
+import { valueText } from "@azimuth/runs/measures/units.ts";
+import { appliesTo } from "@azimuth/runs/sweep/plan-runs.ts";
 import { estimateModel } from "@azimuth/simulation/capacity-model/estimate.ts";
 import { directionOf } from "@azimuth/simulation/capacity-model/source.ts";
 import type { ModelInput, ModelLimits } from "@azimuth/simulation/capacity-model/types.ts";
 import { daysMax, type CapacityFile, type PointSpec } from "../capacity-file/capacity-file.ts";
-import { capacityMeasureNames, valueText } from "../measures.ts";
 import type { AnyPoint, Experiment } from "../plan/experiment.ts";
 import { ExperimentError } from "../plan/experiment-error.ts";
 import { checkExperimentSize } from "../plan/limits.ts";
-import { checkMeasures } from "../plan/plan-experiment.ts";
-import { sumOf } from "../run/measure-run.ts";
 import { earlierTrafficOf } from "./earlier-traffic.ts";
 import { favourableReadings } from "./favourable-readings.ts";
 import { heavierReadings, type HeavierReadings } from "./heavier-readings.ts";
@@ -41,6 +42,7 @@ export interface CapacityPoint extends AnyPoint {
   /** Sentences on what the experiment does not give, and was inferred from the sample or assumed. */
   readonly inferred: readonly string[];
   readonly warnings: readonly string[];
+  readonly assertions?: readonly Bound[];
 }
 
 /** Calls `read` once for each different key, which begins with the name of a file. */
@@ -68,12 +70,12 @@ export async function planCapacity(file: CapacityFile, files?: InputFiles): Prom
   for (const point of file.points) {
     const design = await designOf(point, once);
     designs.push(design);
-    points.push(await planPoint(point, design, once));
+    const assertions = file.assertions.filter((bound) => appliesTo(bound, file.variables, point.values));
+    points.push({ ...await planPoint(point, design, once), assertions });
   }
   checkIndexNames(file, designs);
   checkKeyNames(file, points);
-  const { name, description, variables, repeat = 1, seed = 1 } = file;
-  const measures = file.measures && checkMeasures(file.measures, capacityMeasureNames);
+  const { name, description, variables, measures, repeat = 1, seed = 1 } = file;
   const experiment = { name, description, variables, repeat, seed, measures, points };
   const { memoryBytes } = estimateModelCost(experiment);
   if (memoryBytes > workerBytes.max) {

@@ -2,9 +2,9 @@
 // describe-table only bounds the mean units, because DynamoDB rounds up each item. A load that is given in units does
 // not depend on the size.
 import { itemSizeMax } from "@azimuth/model/item-size.ts";
+import { valueText } from "@azimuth/runs/measures/units.ts";
 import { directionOf } from "@azimuth/simulation/capacity-model/source.ts";
 import type { ModelResource } from "@azimuth/simulation/capacity-model/types.ts";
-import { valueText } from "../measures.ts";
 import { contentsOf } from "./model-table.ts";
 import { pageBytesMax, type PlannedLoad, type TablePlan } from "./model-traffic.ts";
 import type { Alternative, Reading, TrafficChange } from "./readings.ts";

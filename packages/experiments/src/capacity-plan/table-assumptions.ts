@@ -1,8 +1,8 @@
 // States what was read or assumed about the table's size, capacity and past, and warns of likely errors.
+import { valueText } from "@azimuth/runs/measures/units.ts";
 import { indexesOf } from "@azimuth/simulation/capacity-model/source.ts";
 import { withSteadyCapacity } from "@azimuth/simulation/capacity-model/steady-state.ts";
 import type { ModelInput } from "@azimuth/simulation/capacity-model/types.ts";
-import { valueText } from "../measures.ts";
 import { capacityText, secondsText, sizeLines } from "./input-text.ts";
 import { isMisspelt, type TablePlan } from "./model-traffic.ts";
 

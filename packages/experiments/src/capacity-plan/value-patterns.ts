@@ -1,8 +1,8 @@
 // Finds patterns in the values of one attribute: times, a trend, and frequencies.
 import { compareText } from "@azimuth/model/value-compare.ts";
+import { sumOf } from "@azimuth/runs/measures/arithmetic.ts";
 import type { Distribution } from "@azimuth/simulation/capacity-model/types.ts";
 import { namedValuesMax } from "../capacity-file/key-fields.ts";
-import { sumOf } from "../run/measure-run.ts";
 import { dayMs, spanOf, timeReadings } from "./written-times.ts";
 
 /** Dates that spread further, such as birthdays, are not taken for the time of the write. */

@@ -2,14 +2,14 @@
 import { partitionsForCapacity } from "@azimuth/capacity/partition-count.ts";
 import { readUnits, writeUnits } from "@azimuth/operations/request/capacity.ts";
 import { blockerReason } from "@azimuth/placement/blocker-reason.ts";
+import { sumOf } from "@azimuth/runs/measures/arithmetic.ts";
+import { valueText } from "@azimuth/runs/measures/units.ts";
 import { dynamoDbLimits } from "@azimuth/simulation/capacity-model/limits.ts";
 import { ownValue } from "@azimuth/simulation/capacity-model/source.ts";
 import type {
   Burst, Cause, CauseTotal, ModelInput, ModelResource, ModelResult, Traffic,
 } from "@azimuth/simulation/capacity-model/types.ts";
 import { countText, quoted, secondsText, shareText } from "../capacity-plan/input-text.ts";
-import { valueText } from "../measures.ts";
-import { sumOf } from "../run/measure-run.ts";
 
 export interface Answer {
   /** The paragraphs with which the report begins. */

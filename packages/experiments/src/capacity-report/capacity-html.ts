@@ -2,10 +2,11 @@
 import { priceList } from "@azimuth/capacity/cost.ts";
 import { escaped } from "@azimuth/harness/report/escape.ts";
 import { listHtml } from "@azimuth/harness/report/html-page.ts";
+import { capacityMeasureNames } from "@azimuth/runs/measures/all-measures.ts";
+import { valueText } from "@azimuth/runs/measures/units.ts";
 import { withSteadyCapacity } from "@azimuth/simulation/capacity-model/steady-state.ts";
 import { countText, inputLines, secondsText } from "../capacity-plan/input-text.ts";
 import type { CapacityPoint } from "../capacity-plan/plan-capacity.ts";
-import { capacityMeasureNames, valueText } from "../measures.ts";
 import { anchorOf } from "../report/plots.ts";
 import { measuresPart, plotsHtml, reportPage } from "../report/results-html.ts";
 import { comparisonPlots, runPlots } from "./capacity-plots.ts";

@@ -1,12 +1,12 @@
 // Chooses the capacity model's plots over time: those of one run, and those that compare the runs.
-import { labelOf } from "@azimuth/drills/spec/file/field-names.ts";
+import { labelOf } from "@azimuth/runs/file/field-names.ts";
+import type { Unit } from "@azimuth/runs/measures/units.ts";
+import { throttledPercentOf } from "@azimuth/runs/record/model-record.ts";
 import type { Period } from "@azimuth/simulation/capacity-model/types.ts";
-import type { Unit } from "../measures.ts";
 import { measureAxis } from "../report/axes.ts";
 import type { Line, Plot } from "../report/plot-svg.ts";
 import { timeLinesMax } from "../report/plots.ts";
 import { answeredRuns, type CapacityResults, type CapacityRun } from "./capacity-results.ts";
-import { throttledPercentOf } from "./measure-model.ts";
 
 type ValueOfPeriod = (period: Period) => number | null | undefined;
 

@@ -1,10 +1,12 @@
 // Summarizes the runs of the capacity model, for the terminal and for the CSV file of time series.
+import { capacityMeasureNames, type MeasureName } from "@azimuth/runs/measures/all-measures.ts";
+import { rounded, throttledPercentOf } from "@azimuth/runs/record/model-record.ts";
+import type { PlannedRun } from "@azimuth/runs/sweep/plan-runs.ts";
 import type { CapacityPoint } from "../capacity-plan/plan-capacity.ts";
-import { capacityMeasureNames, type MeasureName } from "../measures.ts";
-import type { Experiment, PlannedRun } from "../plan/experiment.ts";
+import type { Experiment } from "../plan/experiment.ts";
 import { resultsOf, type Results } from "../report/results.ts";
 import { csvOf } from "../report/results-csv.ts";
-import { rounded, throttledPercentOf, type CapacityResult } from "./measure-model.ts";
+import type { CapacityResult } from "./measure-model.ts";
 
 export type CapacityRun = PlannedRun & CapacityResult;
 export type CapacityResults = Results<CapacityPoint, CapacityRun> & { readonly model: "capacity" };

@@ -1,6 +1,7 @@
 // Runs the other readings of what an experiment leaves unknown, and leads with the condition if they disagree on
 // whether the table throttles. An all-clear must hold in every unfavourable reading and the worst placement of the
 // keys, and an alarm in the favourable reading and the best placement.
+import { valueText } from "@azimuth/runs/measures/units.ts";
 import { rankPlacements } from "@azimuth/simulation/capacity-model/rank-placements.ts";
 import type { ModelInput } from "@azimuth/simulation/capacity-model/types.ts";
 import type { HeavierReadings } from "../capacity-plan/heavier-readings.ts";
@@ -9,7 +10,6 @@ import type { CapacityPoint } from "../capacity-plan/plan-capacity.ts";
 import {
   withReading, type Alternative, type Condition, type Reading, type UnfavourableReading,
 } from "../capacity-plan/readings.ts";
-import { valueText } from "../measures.ts";
 import { allClear, answerOf, type Answer } from "./answer.ts";
 import { isClear, isWorse, performModelRun, throttledShare, type ModelRun } from "./model-run.ts";
 

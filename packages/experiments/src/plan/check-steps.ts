@@ -1,59 +1,68 @@
 // Rejects the steps that a simulation cannot perform, and the targets that its cluster does not have, before any run.
-import { kvTable } from "@azimuth/drills/run/load/kv.ts";
-import { isCatalogFault, type DrillStep, type NodeStep } from "@azimuth/drills/spec/drill.ts";
+import { parseTarget } from "@azimuth/faults/targets.ts";
+import { isCatalogFault, type DrillStep } from "@azimuth/drills/spec/drill.ts";
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import { definitionOf, isEligible, isReplicationFault } from "@azimuth/faults/fault-names.ts";
 import { planRegion, zoneNames } from "@azimuth/model/topology.ts";
-import type { ClusterSettings } from "./cluster-settings.ts";
-import { ExperimentError } from "./experiment-error.ts";
-import { parseTarget, targetExamples } from "./targets.ts";
+import type { ClusterSettings } from "@azimuth/runs/cluster/cluster-settings.ts";
+import type { NodeStep } from "@azimuth/runs/cluster/node-steps.ts";
+import { profileOf } from "@azimuth/runs/loads/all-loads.ts";
+import { ExperimentError, needsRealCluster } from "./experiment-error.ts";
+import type { Point } from "./experiment.ts";
 
 type Kind = "storage-node" | "request-router" | "zone";
 
 /** The effects of `endpoint` that need no HTTP connection. */
 const endpointEffects: readonly string[] = ["silent", "unavailable"];
-const kvOperations: readonly string[] = ["GetItem", "PutItem"];
 
 /** Returns the step's fault if a simulation has it. */
-export function simulatedFault({ fault, replaces }: DrillStep): FaultSpec {
-  const refuse = (what: string): ExperimentError =>
-    new ExperimentError(`${what} needs a real cluster, which \`azimuth drill run\` starts`);
-  if (!isCatalogFault(fault)) throw refuse(`the step "${fault.kind}"`);
-  if (replaces === true) throw refuse('"replace"');
-  if (isReplicationFault(fault.kind) || fault.kind === "index-lag") throw refuse(`the fault ${fault.kind}`);
-  if (fault.kind === "endpoint" && !endpointEffects.includes(fault.effect)) throw refuse(`the effect ${fault.effect}`);
-  if (fault.kind === "corrupt" && (fault.part ?? "value") === "value") throw refuse("the corruption of a value");
-  if (fault.kind === "answers" || fault.kind === "endpoint") checkFilter(fault);
+export function simulatedFault({ fault, replaces }: DrillStep, load: Point["load"]): FaultSpec {
+  if (!isCatalogFault(fault)) throw needsRealCluster(`the step "${fault.kind}"`);
+  if (replaces === true) throw needsRealCluster('"replace"');
+  if (isReplicationFault(fault.kind) || fault.kind === "index-lag") throw needsRealCluster(`the fault ${fault.kind}`);
+  if (fault.kind === "endpoint" && !endpointEffects.includes(fault.effect)) {
+    throw needsRealCluster(`the fault endpoint with the effect ${fault.effect}`);
+  }
+  if (fault.kind === "corrupt" && (fault.part ?? "value") === "value") {
+    throw needsRealCluster("the corruption of a value");
+  }
+  if (fault.kind === "answers" || fault.kind === "endpoint") checkFilter(fault, load);
   return fault;
 }
 
-function checkFilter(fault: Extract<FaultSpec, { kind: "answers" | "endpoint" }>): void {
-  const { table = kvTable, operation, caller } = fault;
+function checkFilter(fault: Extract<FaultSpec, { kind: "answers" | "endpoint" }>, load: Point["load"]): void {
+  const { table, operation, caller } = fault;
+  const { tables, operations } = profileOf(load);
   if (caller !== undefined) throw new ExperimentError('the requests of a simulation are anonymous; remove "caller"');
-  if (table !== kvTable) throw new ExperimentError(`a simulation has only the table ${kvTable}, and not ${table}`);
-  if (operation !== undefined && !kvOperations.includes(operation)) {
-    throw new ExperimentError(`the load kv sends only ${kvOperations.join(" and ")}, and not ${operation}`);
+  const names = Object.keys(tables);
+  if (table !== undefined && !names.includes(table)) {
+    throw new ExperimentError(`the simulation has only the table ${names.join(" and the table ")}, and not ${table}`);
+  }
+  if (operation !== undefined && operations?.includes(operation) === false) {
+    throw new ExperimentError(`the load ${load?.name} sends only ${operations.join(" and ")}, and not ${operation}`);
   }
 }
 
 export function checkTargets(
-  cluster: ClusterSettings, faults: readonly FaultSpec[], nodeSteps: readonly NodeStep[],
+  { cluster, load }: Pick<Point, "cluster" | "load">, faults: readonly FaultSpec[], nodeSteps: readonly NodeStep[],
 ): void {
   const { zones, routers } = planRegion("", { ...cluster, zones: zoneNames(cluster.zones) });
   const nodes = Array.from({ length: nodeCountOf(cluster, nodeSteps) }, (_, position) => `node-${position + 1}`);
   const namesByKind = new Map<Kind, readonly string[]>(
     [["zone", zones], ["storage-node", nodes], ["request-router", routers.map(({ name }) => name)]]);
+  const tables = Object.keys(profileOf(load).tables);
+  const examples = `leader of ${tables[0]}, follower of ${tables[0]}, leader of the control plane or 2 random nodes`;
   const kindOf = (text: string): Kind => {
     const target = parseTarget(text);
     if (target.kind === "random" && target.count > nodes.length) {
       throw new ExperimentError(`the target is ${text}, but the cluster has ${nodes.length}`);
     }
     if (target.kind === "follower" && cluster.replicas === 1) throw new ExperimentError("one replica has no follower");
-    if (target.kind !== "named") return "storage-node";
+    if ("table" in target ? tables.includes(target.table) : target.kind !== "named") return "storage-node";
     const [kind] = [...namesByKind].find(([, names]) => names.includes(text)) ?? [];
     if (kind !== undefined) return kind;
     const known = [...namesByKind.values()].map((names) => [...new Set([names[0], names.at(-1)])].join(" to "));
-    throw new ExperimentError(`there is no target "${text}"; use ${known.join(", ")}, ${targetExamples}`);
+    throw new ExperimentError(`there is no target "${text}"; use ${known.join(", ")}, ${examples}`);
   };
   for (const fault of faults) {
     if ("from" in fault && fault.from !== undefined) kindOf(fault.from);

@@ -4,3 +4,7 @@
 export class ExperimentError extends Error {
   override readonly name = "ExperimentError";
 }
+
+export function needsRealCluster(what: string): ExperimentError {
+  return new ExperimentError(`${what} needs a real cluster, which \`azimuth drill run\` starts`);
+}

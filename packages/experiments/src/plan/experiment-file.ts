@@ -1,8 +1,8 @@
 // Parses a file for `azimuth simulate`, whose field `model` decides its format.
 import type { Drill } from "@azimuth/drills/spec/drill.ts";
 import { readDrillRoot } from "@azimuth/drills/spec/file/drill-file.ts";
-import { Fields } from "@azimuth/drills/spec/file/yaml-fields.ts";
-import { readYamlFile, type FileError } from "@azimuth/drills/spec/file/yaml-file.ts";
+import { Fields } from "@azimuth/runs/file/yaml-fields.ts";
+import { readYamlFile, type FileError } from "@azimuth/runs/file/yaml-file.ts";
 import { readCapacityFile, type CapacityFile } from "../capacity-file/capacity-file.ts";
 
 export type ExperimentSpec =

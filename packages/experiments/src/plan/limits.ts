@@ -1,14 +1,15 @@
 // The limits of an experiment's size. A run executes every request and every heartbeat, and keeps its disks in memory,
 // so its time and memory follow from the file. The estimates are constants, and so the same on every machine.
 import { drillMsMax } from "@azimuth/drills/spec/file/drill-file.ts";
-import { rateAt } from "@azimuth/drills/run/load/kv-distributions.ts";
+import { parseTarget } from "@azimuth/faults/targets.ts";
+import { profileOf } from "@azimuth/runs/loads/all-loads.ts";
+import { rateAt } from "@azimuth/runs/loads/kv-distributions.ts";
 import { defaultReplicationLimits } from "@azimuth/replication/limits.ts";
-import { valueText } from "../measures.ts";
+import { valueText } from "@azimuth/runs/measures/units.ts";
 import { nodeCountOf } from "./check-steps.ts";
 import { raftTimesOf } from "./cluster-settings.ts";
 import type { AnyPoint, Experiment, Point } from "./experiment.ts";
 import { ExperimentError } from "./experiment-error.ts";
-import { parseTarget } from "./targets.ts";
 
 const nodesMax = 150;
 const runsMax = 1_000;
@@ -63,7 +64,8 @@ export function estimateMemoryBytes({ points }: Experiment): number {
 }
 
 function cpuSecondsOf(point: Point): number {
-  const { partitions, replicas } = point.cluster;
+  const { replicas } = point.cluster;
+  const partitions = point.cluster.partitions * tableCountOf(point);
   const nodes = nodeCountOf(point.cluster, point.nodeSteps);
   const { tickMs, heartbeatTicks } = raftTimesOf(point.cluster);
   const healing = healingOf(point);
@@ -75,7 +77,7 @@ function cpuSecondsOf(point: Point): number {
 }
 
 function requestsOf({ load, durationMs }: Point): number {
-  const rate = load?.kv.rate ?? [];
+  const { rate } = profileOf(load);
   let [requests, from] = [0, 0];
   for (const to of [...rate.map(({ atMs }) => atMs), durationMs]) {
     requests += (rateAt(rate, (from + to) / 2) * (to - from)) / 1_000;
@@ -84,13 +86,17 @@ function requestsOf({ load, durationMs }: Point): number {
   return Math.round(requests);
 }
 
+function tableCountOf({ load }: Point): number {
+  return Object.keys(profileOf(load).tables).length;
+}
+
 function storedBytesOf(point: Point): number {
-  const { readPercent = 100, itemBytes = 0 } = point.load?.kv ?? {};
-  return requestsOf(point) * (1 - readPercent / 100) * itemBytes * point.cluster.replicas;
+  return requestsOf(point) * profileOf(point.load).writtenBytes * point.cluster.replicas;
 }
 
 /** Estimates the declared data that the steps make the cluster copy, and the time for that. */
-function healingOf({ cluster, faults, nodeSteps }: Point): { readonly bytes: number; readonly ms: number } {
+function healingOf(point: Point): { readonly bytes: number; readonly ms: number } {
+  const { cluster, faults, nodeSteps } = point;
   const { zones, nodesPerZone, failureTimeout } = cluster;
   const countOf = (text: string | undefined): number => {
     const target = parseTarget(text);
@@ -102,7 +108,7 @@ function healingOf({ cluster, faults, nodeSteps }: Point): { readonly bytes: num
   const added = nodeCountOf(cluster, nodeSteps) - zones * nodesPerZone;
   const removed = [...lasting, ...nodeSteps.filter(({ change }) => change !== "add")]
     .reduce((sum, { target }) => sum + countOf(target), 0);
-  const bytesPerNode = (cluster.tableSize * cluster.replicas) / (zones * nodesPerZone + added);
+  const bytesPerNode = (tableCountOf(point) * cluster.tableSize * cluster.replicas) / (zones * nodesPerZone + added);
   const msPerNode = (1_000 * bytesPerNode) / Math.min(cluster.bandwidth, cluster.snapshotRate, cluster.restoreRate);
   // A new node receives one replica at a time, whereas all nodes of a zone share the replicas of a lost one.
   const receivers = Math.min(cluster.concurrentRepairs, Math.max(1, nodesPerZone - 1));

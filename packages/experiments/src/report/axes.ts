@@ -1,6 +1,6 @@
 // The axes of the plots: where a value lies, and which values are marked.
-import { labelOf } from "@azimuth/drills/spec/file/field-names.ts";
-import { multipleOf, valueText, type Unit } from "../measures.ts";
+import { labelOf } from "@azimuth/runs/file/field-names.ts";
+import { multipleOf, valueText, type Unit } from "@azimuth/runs/measures/units.ts";
 import type { Variable } from "./variable-values.ts";
 
 export interface Axis {

@@ -1,6 +1,6 @@
 // States for a report what its runs have executed, and what they have only modelled, with the settings of the model.
-import { valueText } from "../measures.ts";
-import type { ClusterSettings } from "../plan/cluster-settings.ts";
+import type { ClusterSettings } from "@azimuth/runs/cluster/cluster-settings.ts";
+import { valueText } from "@azimuth/runs/measures/units.ts";
 import type { Results } from "./results.ts";
 
 export const executedText = "The runs executed Azimuth's routers, Raft, log, partitions and control plane, on " +

@@ -20,7 +20,13 @@ export interface Plot {
 export interface Line {
   readonly name: string;
   /** A value of null leaves a gap. */
-  readonly values: readonly { readonly x: number; readonly y: number | null; readonly runs?: readonly Dot[] }[];
+  readonly values: readonly {
+    readonly x: number;
+    readonly y: number | null;
+    readonly runs?: readonly Dot[];
+    /** The runs of a simulated value on real processes. */
+    readonly real?: readonly Dot[];
+  }[];
 }
 
 /** One of the runs that a value summarizes. */
@@ -90,7 +96,10 @@ function lineSvg(plot: Plot, { values }: Line, position: number): string {
     return `<path class="range" d="M${left} ${Math.min(...tops)}V${Math.max(...tops)}"/>${dots.join("")}` +
       `<circle class="centre" cx="${left}" cy="${tops[0]}" r="5"/>`;
   });
-  return `<g ${styleOf(position)}><path class="line" d="${path.join("")}"/>${markers.join("")}</g>`;
+  const diamonds = placed.flatMap(({ left, real = [] }) => real.map((run) =>
+    `<a href="${run.href}" tabindex="-1"><title>real: ${escaped(run.title)}</title>` +
+    `<path class="real" d="M${left} ${topOf(plot, run.y) - 8}l8 8-8 8-8-8z"/></a>`));
+  return `<g ${styleOf(position)}><path class="line" d="${path.join("")}"/>${[...markers, ...diamonds].join("")}</g>`;
 }
 
 function legendHtml({ legendTitle, lines }: Plot): string {
@@ -127,6 +136,7 @@ export const plotStyle = `
   .plot .tick { stroke: var(--edge); }
   .plot .line { fill: none; stroke: currentColor; stroke-width: 2.2; stroke-dasharray: var(--dash); }
   .plot .range { stroke: currentColor; opacity: .5; }
+  .plot .real { fill: transparent; stroke: currentColor; stroke-width: 2; }
   .plot a { color: inherit; }
   .plot circle { fill: currentColor; opacity: .45; }
   .plot .centre { opacity: 1; stroke: var(--ground); pointer-events: none; }

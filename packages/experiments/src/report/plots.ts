@@ -1,7 +1,9 @@
 // Chooses the contents of an experiment's plots: a measure against the variable, and the first runs over time.
-import { labelOf } from "@azimuth/drills/spec/file/field-names.ts";
-import { measures, valueText, type Measure, type MeasureName, type Unit } from "../measures.ts";
-import type { Interval } from "../run/run-record.ts";
+import { labelOf } from "@azimuth/runs/file/field-names.ts";
+import { profileOf } from "@azimuth/runs/loads/all-loads.ts";
+import { measures, type MeasureName } from "@azimuth/runs/measures/all-measures.ts";
+import { valueText, type Unit } from "@azimuth/runs/measures/units.ts";
+import type { Interval } from "../run/run-result.ts";
 import { measureAxis, variableAxis } from "./axes.ts";
 import type { Line, Plot } from "./plot-svg.ts";
 import { centreOf, type AnyResults, type AnyRun, type FinishedRun, type Results } from "./results.ts";
@@ -14,15 +16,16 @@ export const timeLinesMax = 8;
 const noVariable = { name: "", texts: [""], numbers: undefined };
 
 export function measurePlot(results: AnyResults, name: MeasureName): Plot {
-  const { label, unit, meaning, usesMean, isLatency } = measures[name] as Measure;
+  const { label, unit, meaning, usesMean, isLatency } = measures[name];
   const [one = noVariable, other = noVariable] = variablesOf(results);
   // Many categories are easier to read on the axis than in a legend.
   const isSwapped = one.numbers === undefined && (other.numbers !== undefined || other.texts.length > one.texts.length);
   const [first, second] = isSwapped ? [other, one] : [one, other];
-  const dotsOf = (point: number) => results.runs.filter((run) => run.point === point).flatMap((run) => {
+  const realRuns = results.check?.runs ?? [];
+  const dotsOf = (runs: readonly AnyRun[], at: number) => runs.filter((run) => run.point === at).flatMap((run) => {
     const y = run.measures[name] ?? null;
-    if (y === null || usesMean) return [];
-    return { y, title: `${valueText(unit, y)}, seed ${run.seed}`, href: `#${anchorOf(run)}` };
+    if (y === null) return [];
+    return { y, title: `${valueText(unit, y)}, seed ${run.seed}`, href: hrefOf(run) };
   });
   const lines = second.texts.map((text): Line => ({
     name: text,
@@ -30,21 +33,24 @@ export function measurePlot(results: AnyResults, name: MeasureName): Plot {
       const [x = "", line = ""] = isSwapped ? values.toReversed() : values;
       const spread = spreads[name] ?? null;
       if (line !== text) return [];
-      return { x: first.texts.indexOf(x), y: spread && centreOf(name, spread), runs: dotsOf(point) };
+      const runs = usesMean ? [] : dotsOf(results.runs, point);
+      return { x: first.texts.indexOf(x), y: spread && centreOf(name, spread), runs, real: dotsOf(realRuns, point) };
     }),
   }));
   const values = results.runs.flatMap((run) => run.measures[name] ?? []);
+  const realValues = realRuns.flatMap((run) => run.measures[name] ?? []);
   const missing = results.runs.length - values.length;
   const hasFailures = results.runs.some((run) => (run.measures.availabilityPercent ?? 100) < 100);
   const sentences = [
     `${name} is ${meaning}.`,
     ...(missing === 0 ? [] : [`It has no value in ${missing} of the runs.`]),
+    ...(realValues.length === 0 ? [] : ["Each diamond is a run on real processes."]),
     ...(isLatency && hasFailures ? ["Some requests failed, and count with the time until their client gave up."] : []),
   ];
   const axis = variableAxis(first);
   return {
     title: label, lines, legendTitle: labelOf(second.name), isJoined: first.numbers !== undefined,
-    caption: sentences.join(" "), x: axis, y: measureAxis(unit, values, axis),
+    caption: sentences.join(" "), x: axis, y: measureAxis(unit, [...values, ...realValues], axis),
   };
 }
 
@@ -72,7 +78,7 @@ export function timePlots({ variables, points, runs }: Results): readonly Plot[]
     const isAfterLoad = interval.fromMs + lengthOf(run) > (points[run.point]?.durationMs ?? 0);
     return isAfterLoad ? null : (1_000 * interval[member]) / lengthOf(run);
   };
-  const hasRamp = points.some(({ load }) => (load?.kv.rate.length ?? 0) > 1);
+  const hasRamp = points.some(({ load }) => profileOf(load).rate.length > 1);
   return [
     ...(hasRamp ? [plotOf("offered per second", "number", rateOf("offered"))] : []),
     { ...plotOf("served per second", "number", rateOf("succeeded")), caption },
@@ -84,6 +90,10 @@ export function timePlots({ variables, points, runs }: Results): readonly Plot[]
 
 function lengthOf({ series, durationMs }: FinishedRun): number {
   return series[1]?.fromMs ?? durationMs;
+}
+
+function hrefOf(run: AnyRun): string {
+  return run.report === undefined ? `#${anchorOf(run)}` : `./${encodeURI(run.report)}`;
 }
 
 /** Returns the id of a run's timeline in the report. */

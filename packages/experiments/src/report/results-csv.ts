@@ -1,7 +1,7 @@
 // Writes the CSV files of an experiment: one with a row for each run, and one with the runs' time series.
 import { visible } from "@azimuth/harness/data/item.ts";
 import { csvField } from "@azimuth/harness/report/escape.ts";
-import { measureNames, type MeasureName } from "../measures.ts";
+import { measureNames, type MeasureName } from "@azimuth/runs/measures/all-measures.ts";
 import type { AnyPoint } from "../plan/experiment.ts";
 import type { AnyResults, AnyRun, Results } from "./results.ts";
 import { variablesOf } from "./variable-values.ts";

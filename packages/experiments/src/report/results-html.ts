@@ -1,13 +1,14 @@
 // Writes the report of an experiment as one self-contained HTML file without a script: the plots, the table of all
 // measures, the timeline of each run, the model, and the file that repeats it.
-import { timelineStyle } from "@azimuth/drills/report/timeline-html.ts";
+import { measureNames, measures, type MeasureName } from "@azimuth/runs/measures/all-measures.ts";
+import { timelineStyle } from "@azimuth/runs/report/timeline-html.ts";
 import { escaped } from "@azimuth/harness/report/escape.ts";
 import { htmlPage, listHtml } from "@azimuth/harness/report/html-page.ts";
-import { measureNames, measures, type MeasureName } from "../measures.ts";
 import { executedText, modelledLines } from "./model-text.ts";
 import { plotStyle, plotSvg, type Plot } from "./plot-svg.ts";
 import { anchorOf, measurePlot, timePlots } from "./plots.ts";
-import { spreadLegend, spreadTexts, type AnyResults, type Results } from "./results.ts";
+import { differenceTable } from "./real-results.ts";
+import { assertionLines, spreadLegend, spreadTexts, type AnyResults, type Results } from "./results.ts";
 import { runHtml, runStyle } from "./run-html.ts";
 
 /** `source` is the text of the experiment's file. */
@@ -25,7 +26,7 @@ ${listHtml(modelledLines(results))}`);
 /** Puts the HTML of a report between its title and its file. */
 export function reportPage({ name, description, seed, repeat }: AnyResults, source: string, body: string): string {
   const title = description || name;
-  const style = `${timelineStyle}${plotStyle}${runStyle}${resultsStyle}`;
+  const style = `${timelineStyle}${plotStyle}${runStyle}${tableStyle}${resultsStyle}`;
   return htmlPage({ title, style }, `<header><h1>${escaped(title)}</h1></header>
 <main>
 ${body}
@@ -41,13 +42,28 @@ export function measuresPart(results: AnyResults, all: readonly MeasureName[]): 
   const plots = (names: readonly MeasureName[]): string =>
     (results.points.length === 1 ? "" : plotsHtml(names.map((name) => measurePlot(results, name))));
   const dots = results.points.length === 1 ? "" : " In the plots, each small dot is a run, and leads to its timeline.";
+  const assertions = assertionLines(results);
   return `<h2 class="unseen">Measures</h2>
 ${plots(results.measures)}
 ${tableHtml(results, results.measures, "Main measures")}
 <p class="quiet small">${spreadLegend(results)}${dots}</p>
+${checkPart(results)}${assertions.length === 0 ? "" : `<h3>Assertions</h3>\n${listHtml(assertions)}`}
 <details><summary>All other measures</summary>
 ${plots(others.filter((name) => new Set(valuesOf(name)).size > 1))}
 ${tableHtml(results, others, "Other measures")}</details>`;
+}
+
+/** Returns the same part for the report of a comparison on real processes. */
+export function sweepPart(results: AnyResults): { readonly html: string; readonly style: string } {
+  const html = `<h2>The file's measures</h2>\n${listHtml(results.notes)}${measuresPart(results, measureNames)}\n`;
+  return { html, style: `${plotStyle}${tableStyle}` };
+}
+
+function checkPart(results: AnyResults): string {
+  if (results.check === undefined) return "";
+  const [head = [], ...rows] = differenceTable(results);
+  const body = rows.map((row) => `<tr>${row.map((cell) => `<td>${escaped(cell)}</td>`).join("")}</tr>`);
+  return `<h3>On real processes</h3>\n${wideTable("Differences", head, body)}\n${listHtml(results.check.limitations)}`;
 }
 
 export function plotsHtml(plots: readonly Plot[]): string {
@@ -62,6 +78,10 @@ function tableHtml({ variables, points }: AnyResults, names: readonly MeasureNam
     const values = point.values.map((value) => `<th scope="row">${escaped(value)}</th>`);
     return `<tr>${[...values, ...cells].join("")}</tr>`;
   });
+  return wideTable(label, heads, rows);
+}
+
+function wideTable(label: string, heads: readonly string[], rows: readonly string[]): string {
   return `<div class="wide" role="region" aria-label="${label}" tabindex="0"><table>
 <thead><tr>${heads.map((head) => `<th scope="col">${escaped(head)}</th>`).join("")}</tr></thead>
 <tbody>${rows.join("\n")}</tbody></table></div>`;
@@ -81,6 +101,12 @@ function timelinesPart(results: Results): string {
 <div class="runs">${results.runs.map((run) => runHtml(results, run)).join("\n")}</div>`;
 }
 
+const tableStyle = `
+  .wide { overflow-x: auto; }
+  .wide td { white-space: nowrap; }
+  .wide tbody th { font-weight: 400; }
+`;
+
 const resultsStyle = `
   body { max-width: 76rem; }
   h1 { font-size: 1.7rem; }
@@ -88,9 +114,6 @@ const resultsStyle = `
   .answers { margin: .75rem 0; overflow-wrap: anywhere; }
   .answers dd { margin: 0 0 .5rem; }
   .answers dt { font-weight: 600; }
-  .wide { overflow-x: auto; }
-  .wide td { white-space: nowrap; }
-  .wide tbody th { font-weight: 400; }
   .pairs a { display: inline-block; min-width: 1.5rem; line-height: 1.5rem; text-align: center; }
   /* On a projector, and in the console's frame there, the first plots fit with their axes and legends. */
   @media screen and (min-width: 44rem) and (max-height: 46rem) {

@@ -1,10 +1,12 @@
 // Summarizes the finished runs of an experiment. All reports show this one structure, and the JSON report is it.
-import { rangeOf } from "@azimuth/drills/judge/compare/ranges.ts";
-import { measureNames, measures, valueText, type Measure, type MeasureName } from "../measures.ts";
-import type { AnyPoint, Experiment, PlannedRun, Point } from "../plan/experiment.ts";
+import { measureNames, measures, type MeasureName } from "@azimuth/runs/measures/all-measures.ts";
+import { sumOf } from "@azimuth/runs/measures/arithmetic.ts";
+import { valueText } from "@azimuth/runs/measures/units.ts";
+import type { PlannedRun } from "@azimuth/runs/sweep/plan-runs.ts";
+import { rangeOf } from "@azimuth/runs/sweep/ranges.ts";
+import type { AnyPoint, Experiment, Point } from "../plan/experiment.ts";
 import { outcomeOf } from "../run/judge-run.ts";
-import { sumOf } from "../run/measure-run.ts";
-import type { AnyResult, RunResult } from "../run/run-record.ts";
+import type { AnyResult, RunResult } from "../run/run-result.ts";
 
 export type FinishedRun = PlannedRun & RunResult;
 export type AnyRun = PlannedRun & AnyResult;
@@ -25,6 +27,26 @@ export interface Results<Settings extends AnyPoint = Point, Run extends AnyRun =
   readonly points: readonly (Settings & MeasuredPoint)[];
   /** The runs, by point and then by repeat. */
   readonly runs: readonly Run[];
+  /** Present with `--check`. */
+  readonly check?: RealCheck;
+}
+
+/** The runs of some points on real processes. */
+export interface RealCheck {
+  /** Sentences on what real processes cannot have or measure. */
+  readonly limitations: readonly string[];
+  readonly differences: readonly Difference[];
+  readonly runs: readonly AnyRun[];
+}
+
+/** The central values of one measure at one point, in both engines. */
+export interface Difference {
+  readonly point: number;
+  readonly measure: MeasureName;
+  readonly real: number | null;
+  readonly simulated: number | null;
+  /** The excess of the simulated value, as a share of the real one. */
+  readonly percent: number | null;
 }
 
 export interface MeasuredPoint extends AnyPoint {
@@ -74,10 +96,24 @@ export function resultsOf<Settings extends AnyPoint, Run extends AnyRun>(
     outcome: outcomeOf({ hasFailure: has("failed"), hasGap: has("none") || stopped.length > 0 }),
     summary,
     problems: [...stopped, ...sentencesOf(experiment, runs, "problems")],
-    notes: sentencesOf(experiment, runs, "notes"),
+    notes: [...describeMissing(experiment.measures ?? usual, runs), ...sentencesOf(experiment, runs, "notes")],
     measures: experiment.measures ?? usual,
     points, runs,
   };
+}
+
+/** Names the measures that the runs could not compute, or whose end they did not see. */
+function describeMissing(names: readonly MeasureName[], runs: readonly AnyRun[]): readonly string[] {
+  return names.flatMap((name) => {
+    const lacking = runs.flatMap(({ unmeasured }) => unmeasured[name] ?? []);
+    const unended = runs.filter((run) => run.never.includes(name));
+    const low = runs.filter(({ atLeast }) => atLeast.includes(name));
+    return [
+      lacking.length > 0 && `${name} was not measured in ${runsText(lacking.length)}, because it needs ${lacking[0]}.`,
+      unended.length > 0 && `${name} has no value in ${runsText(unended.length)}, because that time never ended.`,
+      low.length > 0 && `${name} is only a lower bound in ${runsText(low.length)}.`,
+    ].filter((sentence) => sentence !== false);
+  });
 }
 
 function spreadOf(values: readonly number[]): Spread | null {
@@ -94,11 +130,12 @@ function summaryOf({ points }: Experiment, runs: readonly FinishedRun[]): string
   const loss = destroyed === 0 ? "" : `The steps destroyed ${destroyed} items with a majority of their replicas. `;
   if (passed.length < runs.length) return `${loss}${passed.length} of ${runsText(runs.length)} passed their checks.`;
   if (points.every(({ load }) => load === undefined)) return `${runsText(runs.length)} finished, without a load.`;
+  if (keys === 0) return `The load's invariants held in ${runsText(runs.length)}.`;
   const checked = `${runsText(runs.length)} read back ${keys} written keys`;
   return `${loss}No ${destroyed === 0 ? "acknowledged" : "other"} write was lost: ${checked}.`;
 }
 
-function sentencesOf(experiment: Experiment<AnyPoint>, runs: readonly AnyRun[], member: "problems" | "notes") {
+export function sentencesOf(experiment: Experiment<AnyPoint>, runs: readonly AnyRun[], member: "problems" | "notes") {
   return [...new Set(runs.flatMap((run) => run[member]))].map((sentence) => {
     const own = runs.filter((run) => run[member].includes(sentence));
     const first = settingsText(experiment, own[0] as AnyRun);
@@ -117,7 +154,7 @@ export function runsText(count: number): string {
 }
 
 export function centreOf(name: MeasureName, spread: Spread): number {
-  return (measures[name] as Measure).usesMean ? spread.mean : spread.median;
+  return measures[name].usesMean ? spread.mean : spread.median;
 }
 
 export function spreadLegend({ repeat }: AnyResults): string {
@@ -129,10 +166,20 @@ export function spreadLegend({ repeat }: AnyResults): string {
 export function spreadTexts(name: MeasureName, point: MeasuredPoint): readonly [centre: string, range: string] {
   const spread = point.spreads[name] ?? null;
   if (spread === null) return ["–", ""];
-  const { unit, usesMean } = measures[name] as Measure;
+  const { unit, usesMean } = measures[name];
   const [min, max] = [valueText(unit, spread.min), valueText(unit, spread.max)];
   const suffix = /\D*$/.exec(max)?.[0] ?? "";
   const range = usesMean || min === max ? [] : [`${min.replace(suffix, "")}–${max}`];
   const partial = spread.runs < point.runs ? [`${spread.runs} of ${point.runs} runs`] : [];
   return [valueText(unit, centreOf(name, spread)), [...range, ...partial].join(", ")];
+}
+
+/** Returns a line for each assertion: how many runs passed it, and one value, of a failed run if there is one. */
+export function assertionLines({ runs }: AnyResults): readonly string[] {
+  return [...Map.groupBy(runs.flatMap(({ assertions }) => assertions), ({ name }) => name)].map(([name, all]) => {
+    const { passed = [], failed = [], untested = [] } = Object.groupBy(all, ({ result }) => result);
+    const [example] = [...failed, ...untested, ...passed];
+    return `${name}: passed in ${passed.length} of ${runsText(all.length)} ` +
+      `(${all.length > 1 ? "for example " : ""}${example?.actual})`;
+  });
 }

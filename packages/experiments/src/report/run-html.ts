@@ -1,10 +1,10 @@
 // Draws one run for the report: a drill's timeline of faults, requests and latency, and below it, on the same axis, the
 // state of the partitions and the cluster's events.
-import type { Timeline } from "@azimuth/drills/judge/drill-verdict.ts";
-import { timelineHtml } from "@azimuth/drills/report/timeline-html.ts";
+import { sumOf } from "@azimuth/runs/measures/arithmetic.ts";
+import { timelineHtml } from "@azimuth/runs/report/timeline-html.ts";
 import { escaped } from "@azimuth/harness/report/escape.ts";
 import { listHtml } from "@azimuth/harness/report/html-page.ts";
-import { sumOf } from "../run/measure-run.ts";
+import type { Timeline } from "@azimuth/runs/report/timeline.ts";
 import { anchorOf } from "./plots.ts";
 import { settingsText, type FinishedRun, type Results } from "./results.ts";
 

@@ -1,6 +1,6 @@
 // Interprets the values of a variable as numbers, for the axis of a plot and the columns of a CSV file.
+import { parseTarget } from "@azimuth/faults/targets.ts";
 import { parseQuantity } from "@azimuth/harness/quantity.ts";
-import { parseTarget } from "../plan/targets.ts";
 import type { AnyResults } from "./results.ts";
 
 export interface Variable {

@@ -1,13 +1,13 @@
 // Finds the faults of requests (`responses`, `endpoint`, `stale-reads`) that affected no request, and so tested
 // nothing. As in a drill, the evidence is in the routers' request logs. A log is bounded and ends with its process, so
 // it is read throughout the run, and before each fault.
+import type { RequestFault } from "@azimuth/faults/fault-names.ts";
 import { matchesKey, namesKeys } from "@azimuth/faults/key-filter.ts";
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
+import { profileOf } from "@azimuth/runs/loads/all-loads.ts";
 import type { World } from "@azimuth/simulation/world/world.ts";
 import type { Point } from "../plan/experiment.ts";
-
-export type RequestFault = Extract<FaultSpec, { readonly kind: "answers" | "endpoint" | "stale-reads" }>;
 
 export interface WatchedFault {
   readonly fault: RequestFault;
@@ -65,12 +65,16 @@ export class FaultEvidence {
   }
 
   /** The filters tell apart simultaneous faults with the same effect. */
-  #affects(fault: RequestFault, { operation, disturbance, keys }: RequestRecord): boolean {
-    if (fault.kind === "stale-reads") return operation === "GetItem" && this.#point.load?.kv.consistency === "eventual";
-    const hasKey = (text: string): boolean =>
-      matchesKey(fault, { partition: (JSON.parse(text) as { id: { S: string } }).id.S, sort: undefined });
+  #affects(fault: RequestFault, { operation, disturbance, keys, tables }: RequestRecord): boolean {
+    const profile = profileOf(this.#point.load);
+    if (fault.kind === "stale-reads") return /GetItem$|^(Query|Scan)$/.test(operation) && profile.hasEventualReads;
+    const hasKey = (text: string): boolean => tables.some((table) => {
+      const key = JSON.parse(text) as Readonly<Record<string, { readonly S?: string }>>;
+      const [partition, sort] = (profile.tables[table] ?? []).map((name = "") => key[name]?.S);
+      return partition !== undefined && matchesKey(fault, { partition, sort });
+    });
     return disturbance === effectOf(fault) && (fault.operation ?? operation) === operation &&
-      (!namesKeys(fault) || keys.some(hasKey));
+      (fault.table === undefined || tables.includes(fault.table)) && (!namesKeys(fault) || keys.some(hasKey));
   }
 
   /** A response that is held beyond the run's end has no record. It is evidence if only this fault can hold it. */
@@ -78,10 +82,6 @@ export class FaultEvidence {
     const holding = this.#point.faults.filter((step) => ["late", "silent"].includes(effectOf(step.fault)));
     return holding.length === 1 && holding[0]?.fault === fault;
   }
-}
-
-export function isRequestFault(fault: FaultSpec): fault is RequestFault {
-  return fault.kind === "answers" || fault.kind === "endpoint" || fault.kind === "stale-reads";
 }
 
 function effectOf(fault: FaultSpec): string {

@@ -1,6 +1,7 @@
 // Determines the true state of Raft groups by looking into all simulated nodes at once, which changes nothing in them.
 import type { PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
 import type { GroupStatus } from "@azimuth/replication/host-api.ts";
+import type { ClusterView } from "@azimuth/runs/cluster/cluster-view.ts";
 import type { SimulatedCluster } from "./simulated-cluster.ts";
 
 export interface Replica {
@@ -17,7 +18,30 @@ export interface GroupState {
   readonly leader: Replica | undefined;
 }
 
-export function inspectGroups(cluster: SimulatedCluster, records: readonly PartitionRecord[]): readonly GroupState[] {
+export function viewOf(cluster: SimulatedCluster): ClusterView {
+  const { world, operator } = cluster;
+  const inService = new Set(operator.map().nodes
+    .filter(({ state, retired }) => state !== "draining" && !retired).map(({ name }) => name));
+  const partitions = cluster.partitions();
+  return {
+    nodes: [...world.nodes.values()].filter(({ isRemoved }) => !isRemoved)
+      .map(({ member: { name, zone } }) => ({ name, zone, isUp: world.isUp(name), isDraining: !inService.has(name) })),
+    routers: [...world.routers.values()],
+    groups: inspectGroups(cluster, partitions).map(({ record, connected, hasQuorum, leader }, position) => ({
+      partition: record.partition, firstToken: record.firstToken, lastToken: record.lastToken, hasQuorum,
+      table: partitions[position]?.table ?? null,
+      leader: leader?.node ?? null,
+      connected: connected.map(({ node, status: { commit, applied } }) => ({ node, commit, applied })),
+      isMoving: record.replacing !== undefined,
+    })),
+    // It takes another visit of all replicas, and only a step needs it.
+    get controlLeader() {
+      return inspectControlPlane(cluster)?.leader?.node ?? null;
+    },
+  };
+}
+
+function inspectGroups(cluster: SimulatedCluster, records: readonly PartitionRecord[]): readonly GroupState[] {
   const replicasByGroup = new Map<number, Replica[]>(records.map(({ partition }) => [partition, []]));
   for (const [node, { life }] of cluster.world.nodes) {
     if (life === undefined || life.clock.isPaused) continue;
@@ -55,6 +79,6 @@ function areConnected({ world: { network, nodes }, settings }: SimulatedCluster,
 }
 
 /** Returns the first element with the greatest size. */
-export function greatest<Element>(list: readonly Element[], sizeOf: (element: Element) => number): Element | undefined {
+function greatest<Element>(list: readonly Element[], sizeOf: (element: Element) => number): Element | undefined {
   return list.length === 0 ? undefined : list.reduce((best, each) => (sizeOf(each) > sizeOf(best) ? each : best));
 }

@@ -1,35 +1,28 @@
 // Reduces the record of a run to its result: the outcome of its checks, its measures and its timeline.
-import type { AssertionResult } from "@azimuth/drills/evidence/assertion-result.ts";
-import { checkFailedShare, checkLatency } from "@azimuth/drills/judge/call-limits.ts";
-import { judgeKvCheck } from "@azimuth/drills/run/load/kv.ts";
-import { sentenceOf } from "@azimuth/drills/spec/wording.ts";
-import { measureNames, type MeasureValues } from "../measures.ts";
-import type { Point, SimulatedAssertion } from "../plan/experiment.ts";
-import type { Sample } from "./cluster-watch.ts";
-import { measureRun, recoveredForMs } from "./measure-run.ts";
-import type { RunRecord, RunResult } from "./run-record.ts";
+import { judgeRecord } from "@azimuth/drills/judge/judge-record.ts";
+import { profileOf } from "@azimuth/runs/loads/all-loads.ts";
+import type { LoadAudit } from "@azimuth/runs/loads/load.ts";
+import type { CheckedAssertion } from "@azimuth/runs/measures/bounds.ts";
+import { nothingMeasured } from "@azimuth/runs/measures/measure-record.ts";
+import { recoveredForMs } from "@azimuth/runs/measures/request-measures.ts";
+import type { Sample } from "@azimuth/runs/record/run-record.ts";
+import type { Point } from "../plan/experiment.ts";
+import type { AnyResult, RunResult, SimulatedRun } from "./run-result.ts";
 import { timeSeriesOf } from "./time-series.ts";
 
 const eventsMax = 200;
 
-export function judgeRun(point: Point, record: RunRecord): RunResult {
-  const { times, check, steps, events } = record;
-  const ofLoad = point.load === undefined ? { failures: [], gaps: [] } : judgeKvCheck(check);
-  const { failed = [], untested = [] } =
-    Object.groupBy(point.assertions.map((assertion) => checkAssertion(assertion, record)), ({ result }) => result);
-  // The sentences omit the measured values, so that a report can list each once for all runs.
-  const failures = [...ofLoad.failures.map(sentenceOf), ...failed.map(({ name }) => `The assertion "${name}" failed.`)];
-  const gaps = [
-    ...record.stepProblems, ...ofLoad.gaps.map(sentenceOf),
-    ...untested.map(({ name, actual }) => `The assertion "${name}" is untested, because ${actual}.`),
-  ];
+export function judgeRun(point: Point, record: SimulatedRun): RunResult {
+  const { times, audit, steps, allEvents: events } = record;
+  const { measured, assertions } = judgeRecord(point, record, record.routerLog);
+  const ofLoad = problemsOfAudit(audit);
+  const others = audit?.isUntested ? { gaps: [...record.stepProblems, ...ofLoad] }
+    : { failures: ofLoad, gaps: record.stepProblems };
   const since = (at: number): number => Math.round(at - times.began);
   return {
-    outcome: outcomeOf({ hasFailure: failures.length > 0, hasGap: gaps.length > 0 }),
-    problems: [...failures, ...gaps],
+    ...conclude(assertions, others), ...measured,
     notes: notesOf(point, record),
-    checkedKeys: check.checkedKeys,
-    measures: measureRun(point, record),
+    checkedKeys: audit?.checkedKeys ?? 0,
     durationMs: since(times.ended),
     steps: steps.map(({ description, began, ended }) =>
       ({ description, beganMs: since(began), endedMs: since(ended) })),
@@ -41,10 +34,9 @@ export function judgeRun(point: Point, record: RunRecord): RunResult {
 
 /** Returns the result of a run that did not reach its end. It has failed if it violated an invariant. */
 export function abortedRun(reason: string, outcome: "failed" | "none" = "none"): RunResult {
-  const measures = Object.fromEntries(measureNames.map((name) => [name, null])) as MeasureValues;
   return {
-    outcome, problems: [`The run ended early: ${reason}.`], notes: [], checkedKeys: 0, measures, durationMs: 0,
-    steps: [], events: [], omittedEvents: 0, series: [],
+    outcome, problems: [`The run ended early: ${reason}.`], notes: [], checkedKeys: 0, durationMs: 0,
+    ...nothingMeasured, assertions: [], steps: [], events: [], omittedEvents: 0, series: [],
   };
 }
 
@@ -53,15 +45,29 @@ export function outcomeOf({ hasFailure, hasGap }: { hasFailure: boolean; hasGap:
   return hasGap ? "none" : "passed";
 }
 
-/** An assertion covers all requests, as in a drill. */
-function checkAssertion(assertion: SimulatedAssertion, { requests }: RunRecord): AssertionResult {
-  if (assertion.kind === "latency") return checkLatency(assertion, requests);
-  const failed = requests.filter(({ hasSucceeded }) => !hasSucceeded).length;
-  return checkFailedShare(assertion.percentMax, { calls: requests.length, failed });
+/** Returns the outcome of a run from its assertions, and from the sentences on its other failures and gaps. */
+export function conclude(
+  assertions: readonly CheckedAssertion[], others: Partial<Record<"failures" | "gaps", readonly string[]>> = {},
+): Pick<AnyResult, "outcome" | "problems" | "assertions"> {
+  const { failed = [], untested = [] } = Object.groupBy(assertions, ({ result }) => result);
+  // The sentences omit the measured values, so that a report can list each once for all runs.
+  const failures = [...others.failures ?? [], ...failed.map(({ name }) => `The assertion "${name}" failed.`)];
+  const gaps = [
+    ...others.gaps ?? [],
+    ...untested.map(({ name, actual }) => `The assertion "${name}" is untested, because ${actual}.`),
+  ];
+  const outcome = outcomeOf({ hasFailure: failures.length > 0, hasGap: gaps.length > 0 });
+  return { outcome, problems: [...failures, ...gaps], assertions };
 }
 
-function notesOf({ load, nodeSteps }: Point, record: RunRecord): readonly string[] {
-  const { samples, times, requests, steps } = record;
+function problemsOfAudit(audit: LoadAudit | undefined): readonly string[] {
+  if (audit === undefined || audit.passed) return [];
+  if (audit.problems?.length) return audit.problems;
+  return [`The load's invariants ${audit.isUntested ? "are untested" : "do not hold"}: ${audit.message}.`];
+}
+
+function notesOf({ load, nodeSteps }: Point, record: SimulatedRun): readonly string[] {
+  const { partitions: { samples }, times, requests, steps } = record;
   const last = samples.at(-1) as Sample;
   const movedUnderLoad = samples.findLast(({ at }) => at <= times.loadEnded)?.movedBytes ?? 0;
   const finalFrom = Math.max(times.loadEnded - recoveredForMs, ...steps.map(({ ended }) => ended + recoveredForMs));
@@ -72,12 +78,12 @@ function notesOf({ load, nodeSteps }: Point, record: RunRecord): readonly string
     last.withoutQuorum === 0 && last.underReplicated > 0 && record.hasControlQuorum &&
       "The cluster never reached full replication. A lost replica needs another node, usually in the same zone.",
     !record.hasControlQuorum && "The control plane lost its quorum permanently, and so could replace no replica.",
-    last.withoutQuorum === 0 && record.awaitsLeader && "A partition never got a new leader.",
+    last.withoutQuorum === 0 && record.events.awaitsLeader && "A partition never got a new leader.",
     requests.length > 0 && movedUnderLoad === 0 && last.movedBytes > 0 &&
       'The load ended before replicas were copied. A longer "recovery" measures requests during the copying.',
-    nodeSteps.some(({ change }) => change === "add") && record.events.every(({ kind }) => kind !== "move") &&
+    nodeSteps.some(({ change }) => change === "add") && record.allEvents.every(({ kind }) => kind !== "move") &&
       "No replica moved to a new node, because the placement is ring or its zone had too few replicas to share.",
-    load?.kv.readPercent === 100 && 'The load only read an empty table. With "reads: 99%", it also writes items.',
+    ...profileOf(load).notes,
     failsAtEnd && "Requests were still failing when the load ended.",
   ].filter(isText);
 }

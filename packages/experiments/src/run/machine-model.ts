@@ -6,13 +6,14 @@
 // election timeout, so without the priority a long service time would cause elections that no real overload does.
 import { controlGroup } from "@azimuth/cluster/map/cluster-map.ts";
 import { messagesIn, relayMessageIn, relayTopic } from "@azimuth/cluster/relay/relay-messages.ts";
-import { exponentialMs } from "@azimuth/drills/run/load/kv-distributions.ts";
+import type { ClusterSettings } from "@azimuth/runs/cluster/cluster-settings.ts";
+import { exponentialMs } from "@azimuth/runs/loads/kv-distributions.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import { defaultReplicationLimits } from "@azimuth/replication/limits.ts";
 import type { WireMessage } from "@azimuth/rpc/messages.ts";
 import type { NetworkCosts } from "@azimuth/simulation/world/simulated-network.ts";
 import type { World } from "@azimuth/simulation/world/world.ts";
-import { machineDefaults, type MachineSettings } from "../plan/cluster-settings.ts";
+import { machineDefaults } from "../plan/cluster-settings.ts";
 
 interface Machine {
   readonly zone: string | undefined;
@@ -42,7 +43,7 @@ export class MachineModel implements NetworkCosts {
   readonly #machineByName = new Map<string, Machine>();
   #usage: Usage = { workMsByNode: new Map(), crossZoneBytes: 0 };
   /** The settings in effect. A run has the defaults while it starts the cluster, and again for its final check. */
-  settings: MachineSettings = machineDefaults;
+  settings: ClusterSettings = machineDefaults;
   /** The bytes of all partitions' snapshots that have arrived. */
   snapshotBytes = 0;
 

@@ -4,51 +4,61 @@
 //
 // The start and the final check have the default machines, so that a cluster which cannot work with the experiment's
 // machines is measured as unavailable, and is still checked.
-import { KvLoad, type KvCheck, type KvRequest } from "@azimuth/drills/run/load/kv.ts";
-import { arrivalTimes } from "@azimuth/drills/run/load/kv-distributions.ts";
-import { createSeededRandom, type Random } from "@azimuth/foundation/random.ts";
+import type { ClusterEvent } from "@azimuth/cluster/events/cluster-event.ts";
+import { needsRouterLog } from "@azimuth/drills/judge/judge-record.ts";
+import type { Timer } from "@azimuth/foundation/clock.ts";
+import { locateItem } from "@azimuth/runs/cluster/cluster-view.ts";
+import { ClusterWatch } from "@azimuth/runs/cluster/cluster-watch.ts";
+import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
+import { profileOf } from "@azimuth/runs/loads/all-loads.ts";
+import type { LoadAudit } from "@azimuth/runs/loads/load.ts";
+import type { ItemKey } from "@azimuth/runs/record/recorded-request.ts";
 import { within } from "@azimuth/simulation/checks/within.ts";
 import { machineDefaults } from "../plan/cluster-settings.ts";
 import type { Point } from "../plan/experiment.ts";
 import { healingMsMax } from "../plan/limits.ts";
-import { ClusterWatch, type Sample } from "./cluster-watch.ts";
 import { FaultEvidence } from "./fault-evidence.ts";
 import { inspectControlPlane } from "./inspect-groups.ts";
-import type { RunRecord } from "./run-record.ts";
-import { holds, SimulatedCluster } from "./simulated-cluster.ts";
+import { RouterLogReader } from "./router-log.ts";
+import type { SimulatedRun } from "./run-result.ts";
+import { SimulatedCluster } from "./simulated-cluster.ts";
 import { StepRunner } from "./step-runner.ts";
 
 /** The warm-up has a random length of once to twice this, so that steps meet the cluster's timers at any phase. */
 const warmUpMs = 500;
 const sliceMs = 250;
-/** The control plane begins the next move within this time. */
-const movePauseMs = 5_000;
-const nothingChecked: KvCheck = { checkedKeys: 0, lostKeys: 0, unreadKeys: 0, staleStrongReads: 0 };
+const samplePeriodMsMin = 100;
+/** A sample of a large table is expensive, so each partition adds this much to the period. */
+const samplePeriodMsPerPartition = 0.5;
 
 /** `progress` receives the virtual time since the start of the load. Throws if the cluster violates an invariant. */
-export async function performRun(point: Point, seed: number, progress?: (ms: number) => void): Promise<RunRecord> {
+export async function performRun(point: Point, seed: number, progress?: (ms: number) => void): Promise<SimulatedRun> {
   const random = createSeededRandom(seed);
-  const cluster = new SimulatedCluster(point.cluster, random);
-  const { world, machines } = cluster;
-  await cluster.start({ hasLoad: point.load !== undefined });
+  const cluster = new SimulatedCluster(point, random);
+  const { world, machines, load, tables } = cluster;
+  await cluster.start();
   machines.settings = point.cluster;
   await world.advance(Math.round(world.now() + warmUpMs * (1 + random.next())));
 
   const began = world.now();
   const evidence = new FaultEvidence(world, point);
+  const logs = point.assertions.some(needsRouterLog) ? new RouterLogReader(world) : undefined;
   const advanceWhile = async (condition: () => boolean, until: number): Promise<void> => {
     while (world.now() < until && condition()) {
       await world.advance(Math.min(until, world.now() + sliceMs));
       evidence.read();
+      logs?.read();
       progress?.(world.now() - began);
     }
   };
   const hasSteps = point.faults.length + point.nodeSteps.length > 0;
   const [measuredFrom, loadEnded] = [began + (hasSteps ? point.steadyMs : 0), began + point.durationMs];
-  const watch = new ClusterWatch(cluster);
+  const watch = new ClusterWatch(point.cluster, Object.keys(tables));
   const steps = new StepRunner(cluster, watch, evidence, random.split("steps"));
-  const traffic = startTraffic(cluster, point, random.split("load"));
+  const stopWatching = startWatching(cluster, steps);
+  logs?.read();
+  load?.start(point.durationMs);
   await advanceWhile(() => true, measuredFrom);
   machines.takeUsage();
   steps.start(point);
@@ -56,94 +66,65 @@ export async function performRun(point: Point, seed: number, progress?: (ms: num
   await advanceWhile(() => true, loadEnded);
   const usage = machines.takeUsage();
   steps.stop();
-  const isHealing = watchHealing(cluster, watch, point);
-  await advanceWhile(() => isHealing() || traffic.pending > 0, loadEnded + healingMsMax);
-  watch.stop();
+  const isHealing = watch.followHealing(() => world.now(), { hasNodeSteps: point.nodeSteps.length > 0 });
+  await advanceWhile(() => isHealing() || load?.isIdle === false, loadEnded + healingMsMax);
+  const allEvents = stopWatching();
 
   const times = { began, measuredFrom, loadEnded, ended: world.now() };
-  const { samples, events, failoversMs, awaitsLeader } = watch;
-  const record = {
-    times, samples, events, failoversMs, awaitsLeader, usage,
-    requests: traffic.requests, steps: steps.spans,
-    partitionByKey: locateKeys(cluster, traffic.requests),
-    hasControlQuorum: inspectControlPlane(cluster)?.hasQuorum === true,
-    replicaCounts: countReplicas(cluster, watch),
-    ...await checkWrites(cluster, watch, { steps, load: traffic.load }),
-  };
+  const hasControlQuorum = inspectControlPlane(cluster)?.hasQuorum === true;
+  const audit = await auditLoad(cluster, watch, steps);
   // A request that a fault held until the end of the load has its record only now.
   evidence.read();
   const untested = evidence.untested.map((description) => `The step "${description}" affected no request.`);
-  return { ...record, stepProblems: [...steps.problems, ...untested] };
-}
-
-/** Begins each request at its time, however many earlier ones are waiting. */
-function startTraffic(cluster: SimulatedCluster, { load: spec, durationMs }: Point, random: Random) {
-  const { world, clock } = cluster;
-  const load = spec && new KvLoad({ clock, random }, spec.kv);
-  const traffic = { load, requests: [] as KvRequest[], pending: 0 };
-  if (spec === undefined || load === undefined) return traffic;
-  const client = cluster.client("kv", spec.timeoutMs);
-  const [began, times] = [world.now(), arrivalTimes(spec.kv.rate, random.split("arrivals"))];
-  const scheduleNext = (): void => {
-    const next = times.next();
-    if (next.done === true || next.value >= durationMs) return;
-    world.time.at(began + next.value, () => {
-      traffic.pending++;
-      load.request(client).then((request) => {
-        traffic.pending--;
-        traffic.requests.push(request);
-      }, (error: Error) => (world.failure ??= error));
-      scheduleNext();
-    });
+  const { rate, tracksStaleness } = profileOf(point.load);
+  const { requests = [], gaps = [], hasDroppedBodies = false } = logs ?? {};
+  return {
+    times, rate, allEvents, hasControlQuorum, audit,
+    steps: steps.spans,
+    requests: load?.requests ?? [],
+    staleness: tracksStaleness || undefined,
+    partitionOf: (item) => locateItem(watch.groups, item),
+    partitions: watch.history(),
+    events: watch.relate(allEvents),
+    machines: usage,
+    destroyedItems: audit === undefined ? 0 : audit.destroyedItems,
+    routerLog: { requests, gaps, hasDroppedBodies, tables },
+    stepProblems: [...steps.problems, ...untested],
   };
-  scheduleNext();
-  return traffic;
 }
 
-/** Returns a function that tells whether the cluster may still elect leaders, or restore or move replicas. */
-function watchHealing({ world, settings }: SimulatedCluster, watch: ClusterWatch, point: Point): () => boolean {
-  let progressAt = world.now();
-  let lastProgress = "";
+/** Samples the cluster periodically. The returned function ends that, and returns the events with virtual times. */
+function startWatching(cluster: SimulatedCluster, steps: StepRunner): () => readonly ClusterEvent[] {
+  const { world } = cluster;
+  const events: ClusterEvent[] = [];
+  let timer: Timer;
+  const sample = (): void => {
+    timer = world.wake(Math.max(samplePeriodMsMin, samplePeriodMsPerPartition * steps.look().groups.length), sample);
+  };
+  cluster.onEvent = (event) => void events.push({ ...event, at: world.now() });
+  sample();
   return () => {
-    const { underReplicated, movedBytes } = watch.samples.at(-1) as Sample;
-    const moving = watch.groups.filter(({ record }) => record.replacing !== undefined).length;
-    const progress = `${underReplicated} ${movedBytes} ${moving}`;
-    if (progress !== lastProgress) [progressAt, lastProgress] = [world.now(), progress];
-    const idleMs = world.now() - progressAt;
-    // A new leader of the control plane waits for the whole failure timeout again.
-    const repairMs = settings.failureTimeout + 4 * settings.electionTimeout + 2 * movePauseMs;
-    if (underReplicated + moving > 0 || watch.awaitsLeader) return idleMs < repairMs;
-    return (point.nodeSteps.length > 0 || movedBytes > 0) && idleMs < movePauseMs;
+    timer.cancel();
+    steps.look();
+    return [...events];
   };
 }
 
-function locateKeys(cluster: SimulatedCluster, requests: readonly KvRequest[]): RunRecord["partitionByKey"] {
-  const partitions = cluster.partitions();
-  const keys = [...new Set(requests.map(({ key }) => key))];
-  return new Map(keys.map((key) => [key, partitions.find(holds(key))?.partition]));
-}
-
-function countReplicas({ world, operator }: SimulatedCluster, { groups }: ClusterWatch): readonly number[] {
-  const replicasByNode = Map.groupBy(groups.flatMap(({ connected }) => connected), ({ node }) => node);
-  return operator.map().nodes.filter(({ name, state, retired }) => state !== "draining" && !retired && world.isUp(name))
-    .map(({ name }) => replicasByNode.get(name)?.length ?? 0);
-}
-
-/** Reads back every written key, except in the partitions of which the steps have destroyed a majority. */
-async function checkWrites(
-  cluster: SimulatedCluster, watch: ClusterWatch, { steps, load }: { steps: StepRunner; load: KvLoad | undefined },
-): Promise<Pick<RunRecord, "check" | "destroyedItems">> {
-  const { world, machines, operator } = cluster;
+/** Checks the load's invariants, except in the partitions of which the steps have destroyed a majority. */
+async function auditLoad(
+  cluster: SimulatedCluster, { groups }: ClusterWatch, { damagedNodes }: StepRunner,
+): Promise<LoadAudit | undefined> {
+  const { world, machines, operator, load } = cluster;
   for (const { life } of world.nodes.values()) life?.node.checkInvariants();
-  if (load === undefined) return { check: nothingChecked, destroyedItems: 0 };
+  if (load === undefined) return undefined;
   machines.settings = machineDefaults;
-  const damaged = operator.map().nodes.filter(({ name }) => steps.damagedNodes.has(name)).map(({ number }) => number);
-  const destroyed = watch.groups.filter(({ hasQuorum }) => !hasQuorum).map(({ record }) => record)
-    .filter(({ voters }) =>
-      2 * voters.filter((voter) => damaged.includes(nodeOfReplica(voter))).length >= voters.length);
-  const written = load.writtenKeys();
-  const keys = written.filter((key) => !destroyed.some(holds(key)));
+  const damaged = operator.map().nodes.filter(({ name }) => damagedNodes.has(name)).map(({ number }) => number);
+  const withoutQuorum = new Set(groups.filter(({ hasQuorum }) => !hasQuorum).map(({ partition }) => partition));
+  const destroyed = cluster.partitions().filter(({ partition, voters }) => withoutQuorum.has(partition) &&
+    2 * voters.filter((voter) => damaged.includes(nodeOfReplica(voter))).length >= voters.length);
   await world.advance(Math.max(world.now(), machines.idleAt));
-  const check = await within(world, Infinity, load.check(cluster.client("check"), keys), "the check did not end");
-  return { check, destroyedItems: written.length - keys.length };
+  const isDestroyed = (item: ItemKey): boolean => destroyed.length > 0 && locateItem(destroyed, item) !== undefined;
+  const audit = await within(world, Infinity, load.audit(isDestroyed), "the check did not end");
+  if (audit.passed || destroyed.length === 0 || audit.destroyedItems !== undefined) return audit;
+  return { passed: false, isUntested: true, message: "the steps have destroyed some of its items" };
 }

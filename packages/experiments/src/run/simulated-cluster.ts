@@ -1,21 +1,24 @@
-// Builds and starts the cluster of one run: the simulator's world with an experiment's settings, its table, and the
-// endpoint for its clients.
+// Builds and starts the cluster of one run: the simulator's world with an experiment's settings, the endpoint for
+// its clients, and the load with its tables.
 import type { ClusterEvent } from "@azimuth/cluster/events/cluster-event.ts";
 import type { PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
 import { defaultAutoadminOptions } from "@azimuth/control-plane/autoadmin/observations.ts";
-import { idOf, kvTable } from "@azimuth/drills/run/load/kv.ts";
-import { makeTable } from "@azimuth/drills/run/load/load.ts";
-import { ServiceClient } from "@azimuth/drills/run/load/service-client.ts";
-import type { Clock } from "@azimuth/foundation/clock.ts";
+import type { ClusterSettings } from "@azimuth/runs/cluster/cluster-settings.ts";
+import { locateItem } from "@azimuth/runs/cluster/cluster-view.ts";
+import { profileOf } from "@azimuth/runs/loads/all-loads.ts";
+import type { RegionPlan } from "@azimuth/runs/loads/load-spec.ts";
+import { defaultTable, makeTable, type Tables } from "@azimuth/runs/loads/load.ts";
+import { LoadRunner } from "@azimuth/runs/loads/run-load.ts";
+import { ServiceClient, type ServiceDeps } from "@azimuth/runs/loads/service-client.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
-import { partitionPrefix } from "@azimuth/operations/request/position.ts";
-import { tokenInRange, tokenToNumber } from "@azimuth/placement/token.ts";
+import { tokenToNumber } from "@azimuth/placement/token.ts";
 import { within } from "@azimuth/simulation/checks/within.ts";
 import type { Operator } from "@azimuth/simulation/world/operator.ts";
 import { ProcessClock } from "@azimuth/simulation/world/virtual-time.ts";
 import { World } from "@azimuth/simulation/world/world.ts";
 import { defaultWriteBufferLimits } from "@azimuth/storage/write-buffer/buffering-engine.ts";
-import { raftTimesOf, type ClusterSettings } from "../plan/cluster-settings.ts";
+import { raftTimesOf } from "../plan/cluster-settings.ts";
+import type { Point } from "../plan/experiment.ts";
 import { LoadBalancer } from "./load-balancer.ts";
 import { MachineModel } from "./machine-model.ts";
 
@@ -23,6 +26,7 @@ const service = {
   endpoint: "http://simulation", region: "us-east-1",
   credentials: { accessKeyId: "simulation", secretAccessKey: "simulation" },
 };
+const plan: RegionPlan = { regions: [service.region], witness: undefined, consistency: "EVENTUAL" };
 const startMsMax = 600_000;
 const pollMs = 50;
 const balancingRoundsMax = 3;
@@ -34,12 +38,13 @@ export class SimulatedCluster {
   readonly machines: MachineModel;
   readonly operator: Operator;
   readonly balancer: LoadBalancer;
-  /** The clock of the clients, which no fault affects. */
-  readonly clock: Clock;
+  readonly tables: Tables;
+  readonly load: LoadRunner | undefined;
   onEvent: (event: ClusterEvent) => void = () => {};
   readonly #random: Random;
+  readonly #clientDeps: ServiceDeps;
 
-  constructor(settings: ClusterSettings, random: Random) {
+  constructor({ cluster: settings, load }: Point, random: Random) {
     const { zones, nodesPerZone, routers, replicas, ringPoints, maskGrayFailures, loadShedding } = settings;
     this.settings = settings;
     this.#random = random;
@@ -68,15 +73,21 @@ export class SimulatedCluster {
     this.world.network.costs = this.machines;
     this.operator = this.world.startOperator();
     this.balancer = new LoadBalancer(this.world, random.split("balancer"));
-    this.clock = new ProcessClock(this.world.time, (run) => run());
+    // No fault affects the clock of the clients.
+    const clock = new ProcessClock(this.world.time, (run) => run());
+    this.#clientDeps = { clock, random: random.split("clients"), fetchJson: this.balancer.fetchJson };
+    this.tables = profileOf(load).tables;
+    this.load = load && new LoadRunner(this.#clientDeps, {
+      spec: load, service, plan, random: random.split("load"), pendingMax: Infinity, recordsRequests: true,
+    });
   }
 
-  /** Advances virtual time until the table is ready. For a load, its leaders must also be settled and known. */
-  async start({ hasLoad }: { readonly hasLoad: boolean }): Promise<void> {
+  /** Advances virtual time until the tables are ready. For a load, their leaders must also be settled and known. */
+  async start(): Promise<void> {
     const { world } = this;
     for (const name of world.nodes.keys()) world.startNode(name);
     await within(world, startMsMax, this.#prepare(), "the cluster did not start");
-    if (!hasLoad) return;
+    if (this.load === undefined) return;
     await this.#settleLeaders();
     await within(world, startMsMax, this.#findLeaders(), "the routers found no leaders");
   }
@@ -91,8 +102,10 @@ export class SimulatedCluster {
     await this.#staggerTimers();
     for (const name of world.routers.keys()) world.startRouter(name);
     while (![...world.routers.values()].every(({ life }) => life?.router.isReady())) await world.sleep(pollMs);
-    await makeTable(this.clock, this.client("setup"), kvTable, ["id"]);
-    while (this.partitions().length === 0) await world.sleep(pollMs);
+    const client = new ServiceClient(this.#clientDeps, service, "setup");
+    await (this.load?.setUp() ?? makeTable(this.#clientDeps.clock, client, defaultTable, ["id"]));
+    const isMapped = (name: string): boolean => this.partitions().some(({ table }) => table === name);
+    while (!Object.keys(this.tables).every(isMapped)) await world.sleep(pollMs);
   }
 
   /** Pauses each node for a random time. Nodes that start together tick together, and would split more votes. */
@@ -118,28 +131,27 @@ export class SimulatedCluster {
 
   /** Reads from every partition through every router, because a router's first request would be redirected. */
   async #findLeaders(): Promise<void> {
-    const unread = [...this.partitions()];
     const reads: Promise<unknown>[] = [];
-    for (let key = 1; unread.length > 0; key++) {
-      const position = unread.findIndex(holds(key));
-      if (position === -1) continue;
-      unread.splice(position, 1);
-      const input = { TableName: kvTable, Key: { id: { S: idOf(key) } }, ConsistentRead: true };
-      for (const router of this.world.routers.keys()) reads.push(this.world.request(router, "GetItem", input, {}));
+    for (const [table, keyNames] of Object.entries(this.tables)) {
+      let unread = this.partitions().filter((record) => record.table === table);
+      for (let number = 1; unread.length > 0; number++) {
+        const key = `warm-up-${number}`;
+        const found = locateItem(unread, { table, key });
+        if (found === undefined) continue;
+        unread = unread.filter(({ partition }) => partition !== found);
+        const Key: unknown = Object.fromEntries(keyNames.map((name) => [name, { S: key }]));
+        const input = { TableName: table, Key, ConsistentRead: true };
+        for (const router of this.world.routers.keys()) reads.push(this.world.request(router, "GetItem", input, {}));
+      }
     }
     await Promise.all(reads);
   }
 
-  client(name: string, timeoutMs?: number): ServiceClient {
-    const deps = { clock: this.clock, random: this.#random.split(name), fetchJson: this.balancer.fetchJson };
-    return new ServiceClient(deps, service, name, timeoutMs);
-  }
-
-  /** Returns the partitions of the table. */
-  partitions(): readonly PartitionRecord[] {
+  /** Returns the partitions of the load's tables. */
+  partitions(): readonly (PartitionRecord & { readonly table: string })[] {
     const { tables, partitions } = this.operator.map();
-    const table = tables.find(({ name }) => name === kvTable);
-    return partitions.filter(({ tableId }) => tableId === table?.tableId);
+    return tables.filter(({ name }) => Object.hasOwn(this.tables, name)).flatMap(({ name, tableId }) =>
+      partitions.filter((record) => record.tableId === tableId).map((record) => ({ ...record, table: name })));
   }
 
   /** The declared data is spread evenly over the tokens, so a split divides it. */
@@ -149,10 +161,4 @@ export class SimulatedCluster {
     const tokens = Number(tokenToNumber(record.lastToken) - tokenToNumber(record.firstToken));
     return Math.round((this.settings.tableSize * tokens) / 2 ** 64);
   }
-}
-
-/** Returns a test for the partition that holds a key of the load. */
-export function holds(key: number): (partition: PartitionRecord) => boolean {
-  const { token } = partitionPrefix({ type: "S", value: idOf(key) });
-  return ({ firstToken, lastToken }) => tokenInRange(token, firstToken, lastToken);
 }

@@ -1,26 +1,20 @@
 // Performs the steps of a run at their virtual times: the faults of the catalog, and the changes of nodes. A target
 // such as a leader is resolved when its step begins.
 import { nodeActionCommand } from "@azimuth/cluster/control/commands.ts";
-import type { NodeStep } from "@azimuth/drills/spec/drill.ts";
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
-import { describeFault, isNetworkFault } from "@azimuth/faults/fault-names.ts";
+import { describeFault, isNetworkFault, isRequestFault } from "@azimuth/faults/fault-names.ts";
+import { isChosenTarget, otherSideOf, resolveSides, type ResolvedSides } from "@azimuth/faults/targets.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import { nextNodeName, zoneNames } from "@azimuth/model/topology.ts";
+import type { ClusterView } from "@azimuth/runs/cluster/cluster-view.ts";
+import type { ClusterWatch } from "@azimuth/runs/cluster/cluster-watch.ts";
+import { describeNodeStep, zonesOfNewNodes, type NodeStep } from "@azimuth/runs/cluster/node-steps.ts";
+import type { StepSpan } from "@azimuth/runs/record/run-record.ts";
 import { DrillFaults } from "@azimuth/simulation/faults/drill-faults.ts";
 import type { Point } from "../plan/experiment.ts";
-import { parseTarget } from "../plan/targets.ts";
-import type { ClusterWatch } from "./cluster-watch.ts";
-import { isRequestFault, type FaultEvidence } from "./fault-evidence.ts";
-import { greatest, inspectControlPlane } from "./inspect-groups.ts";
+import type { FaultEvidence } from "./fault-evidence.ts";
+import { viewOf } from "./inspect-groups.ts";
 import type { SimulatedCluster } from "./simulated-cluster.ts";
-
-/** A step that has begun, with virtual times. A change of nodes ends at once. */
-export interface StepSpan {
-  readonly description: string;
-  readonly isFault: boolean;
-  readonly began: number;
-  ended: number;
-}
 
 export class StepRunner {
   readonly spans: StepSpan[] = [];
@@ -64,45 +58,35 @@ export class StepRunner {
 
   #beginFault({ fault, isOptional }: Point["faults"][number]): void {
     const { world, balancer } = this.#cluster;
-    const { names, peers } = this.#resolveSides(fault);
+    const view = this.look();
+    const sides = this.#resolve(view, fault);
+    const { names, peers } = sides;
     if (names.length === 0) return;
     const span = this.#addSpan(withNames(describeFault(fault), fault.target, names), true);
-    const otherSide = (peers ?? this.#processesOf({ kind: "all" })).filter((name) => !names.includes(name));
-    if (isNetworkFault(fault.kind) && otherSide.length === 0) {
+    if (isNetworkFault(fault.kind) && otherSideOf(view, sides).length === 0) {
       this.problems.push(`The step "${span.description}" found no link to affect.`);
     }
     if (fault.kind === "wipe" || fault.kind === "corrupt") for (const name of names) this.damagedNodes.add(name);
     const affectsNodes = !isRequestFault(fault) && fault.kind !== "shift";
-    if (affectsNodes) this.#watch.noteAffected(names);
+    if (affectsNodes) this.#watch.noteAffected(world.now(), names);
     this.#waiting.add(span);
     const inject = (): void => {
       if (!this.#waiting.delete(span)) return;
       this.#evidence.read();
       const injected = this.#faults.injectInto({ processes: names, peers }, fault, () => {
         span.ended = world.now();
-        if (affectsNodes) this.#watch.noteHealed(names);
+        this.look();
+        if (affectsNodes) this.#watch.noteHealed(world.now(), names);
       });
       if (injected === undefined) this.problems.push(`The step "${span.description}" found no process to affect.`);
       else if (isRequestFault(fault) && isOptional !== true) {
         this.#evidence.watch({ fault, description: span.description, processes: injected.names });
       }
       balancer.noteCrashes();
-      this.#watch.sample();
+      this.look();
     };
     if (fault.kind === "stop" || fault.kind === "restart") void this.#transferLeaders(names).then(inject);
     else inject();
-  }
-
-  /** Resolves `target` and `from`. A follower or a random node is chosen last, and outside the other side. */
-  #resolveSides(fault: FaultSpec): { readonly names: readonly string[]; readonly peers?: readonly string[] } {
-    const from = "from" in fault ? fault.from : undefined;
-    if (from === undefined) return { names: this.#resolve(fault.target) };
-    if (["follower", "random"].includes(parseTarget(fault.target).kind)) {
-      const peers = this.#resolve(from);
-      return { names: this.#resolve(fault.target, peers), peers };
-    }
-    const names = this.#resolve(fault.target);
-    return { names, peers: this.#resolve(from, names) };
   }
 
   /** Lets the running nodes among the processes hand over their partitions, as they do at SIGTERM. */
@@ -112,31 +96,29 @@ export class StepRunner {
       .map(({ clock, node }) => new Promise<void>((resolve) => clock.run(() => node.drain(resolve)))));
   }
 
-  #changeNodes({ change, target, count }: NodeStep): void {
-    const { world } = this.#cluster;
-    const names = change === "add" ? Array.from({ length: count }, () => this.#addNode(target))
-      : this.#resolve(target).filter((name) => world.nodes.has(name));
-    if (names.length === 0) return void this.problems.push(`The step "node: ${change}" found no node to affect.`);
-    const participle = { add: "added", drain: "drained", lose: "lost" }[change];
-    this.#addSpan(`${names.join(", ")} ${names.length === 1 ? "is" : "are"} ${participle}`, false);
+  #changeNodes(step: NodeStep): void {
+    const { world, settings } = this.#cluster;
+    const { change } = step;
+    const view = { ...this.look(), routers: [] };
+    const names = change === "add"
+      ? zonesOfNewNodes(step, zoneNames(settings.zones), view).map((zone) => this.#addNode(zone))
+      : this.#resolve(view, step).names;
+    if (names.length === 0) return;
+    this.#addSpan(describeNodeStep(step, names), false);
     if (change === "drain") for (const name of names) this.#drain(name);
     if (change !== "lose") return;
-    this.#watch.noteAffected(names);
+    this.#watch.noteAffected(world.now(), names);
     for (const name of names) {
       this.damagedNodes.add(name);
       world.removeNode(name);
     }
-    this.#watch.sample();
+    this.look();
   }
 
-  /** Adds a node to the given zone, or else to the one with the fewest. Returns its name. */
-  #addNode(given: string | undefined): string {
-    const { world, settings } = this.#cluster;
-    const machines = [...world.nodes.values()];
-    const sizeOf = (zone: string): number =>
-      machines.filter(({ member, isRemoved }) => member.zone === zone && !isRemoved).length;
-    const zone = given ?? greatest(zoneNames(settings.zones), (each) => -sizeOf(each)) as string;
-    const name = nextNodeName(machines.map(({ member }) => member));
+  /** Returns the name of the new node. */
+  #addNode(zone: string): string {
+    const { world } = this.#cluster;
+    const name = nextNodeName([...world.nodes.values()].map(({ member }) => member));
     world.addNode({ name, zone, endpoint: `${name}:1` });
     world.startNode(name);
     return name;
@@ -156,45 +138,21 @@ export class StepRunner {
     return span;
   }
 
-  /** Returns the processes of a target, and notes a problem if there are too few. */
-  #resolve(text: string | undefined, taken?: readonly string[]): readonly string[] {
-    this.#watch.sample();
-    const target = parseTarget(text);
-    const names = this.#processesOf(target, taken);
-    const wanted = target.kind === "random" ? target.count : 1;
-    if (names.length < wanted) this.problems.push(`The target "${text}" did not exist when its step began.`);
-    return names;
+  /** Resolves the targets of a step, and notes a problem if one has too few processes. */
+  #resolve(view: ClusterView, step: FaultSpec | NodeStep): ResolvedSides {
+    const sides = resolveSides(view, step, this.#random);
+    this.problems.push(...sides.problems);
+    return sides;
   }
 
-  #processesOf(target: ReturnType<typeof parseTarget>, taken: readonly string[] = []): readonly string[] {
-    const { world } = this.#cluster;
-    const { groups } = this.#watch;
-    const nodes = [...world.nodes.values()].filter(({ isRemoved }) => !isRemoved).map(({ member }) => member);
-    const processes = [...nodes, ...world.routers.values()];
-    const isFree = (name: string): boolean => !taken.includes(name);
-    const ledBy = (node: string): number => groups.filter(({ leader }) => leader?.node === node).length;
-    const best = (names: readonly string[], score: (node: string) => number): readonly string[] =>
-      [greatest(this.#random.shuffle([...new Set(names)]), score) ?? []].flat();
-    switch (target.kind) {
-      case "all":
-        return processes.map(({ name }) => name);
-      case "named":
-        return processes.filter(({ name, zone }) => [name, zone].includes(target.name)).map(({ name }) => name);
-      case "random":
-        return this.#random.shuffle(nodes.map(({ name }) => name).filter((name) => world.isUp(name) && isFree(name)))
-          .slice(0, target.count);
-      case "leader":
-        return best(groups.flatMap(({ leader }) => leader?.node ?? []), ledBy);
-      case "follower": {
-        const followers = groups.flatMap(({ connected, leader }) => connected.filter((each) => each !== leader));
-        return best(followers.map(({ node }) => node).filter(isFree), (node) => -ledBy(node));
-      }
-      case "control-leader":
-        return [inspectControlPlane(this.#cluster)?.leader?.node ?? []].flat();
-    }
+  /** Samples the cluster, and returns its state. */
+  look(): ClusterView {
+    const view = viewOf(this.#cluster);
+    this.#watch.sample(this.#cluster.world.now(), view, this.#cluster.machines.snapshotBytes);
+    return view;
   }
 }
 
 function withNames(description: string, target: string | undefined, names: readonly string[]): string {
-  return ["named", "all"].includes(parseTarget(target).kind) ? description : `${description} (${names.join(", ")})`;
+  return isChosenTarget(target) ? `${description} (${names.join(", ")})` : description;
 }

@@ -1,6 +1,6 @@
 // Parses a teacher's file of challenges: YAML with one document for each. The page and the grader read the same file
 // with this function, and a hand-in file never contains a challenge, so a student cannot change what is graded.
-import { excessOfYaml } from "@azimuth/drills/spec/file/yaml-limits.ts";
+import { excessOfYaml } from "@azimuth/runs/file/yaml-limits.ts";
 import { parseAllDocuments } from "yaml";
 import { decodeFile } from "../hand-in/decode-file.ts";
 import { ExperimentError, objectOf } from "../run/experiment.ts";

@@ -2,7 +2,7 @@
 // wait for conditions and show text. docs/reference/lab.md has the format. A step may name processes by role ($A is
 // the initial leader), and roles are known only in the run. So steps are kept as written, and `parseStep` parses each
 // twice: here with placeholders, to find errors early, and again in the run.
-import { excessOfYaml } from "@azimuth/drills/spec/file/yaml-limits.ts";
+import { excessOfYaml } from "@azimuth/runs/file/yaml-limits.ts";
 import { parse } from "yaml";
 import { parseDesign, type Design } from "../group/design.ts";
 import {

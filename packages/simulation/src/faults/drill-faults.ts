@@ -7,6 +7,7 @@ import { atTime, type DeliveredFault } from "@azimuth/faults/active-faults.ts";
 import type { Fault, FaultSpec } from "@azimuth/faults/fault.ts";
 import { isEligible, nameOf, standardNameOf } from "@azimuth/faults/fault-names.ts";
 import type { FaultPeriod } from "@azimuth/faults/ramp.ts";
+import { busiestLeader, tableLedBy } from "@azimuth/faults/targets.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { World } from "../world/world.ts";
 import { damageDatabase, damageLog, damageValue, scrubUntilEqual } from "./disk-damage.ts";
@@ -196,7 +197,7 @@ export class DrillFaults {
 
   /** Resolves "leader of TABLE" to the current node. Any other target is returned unchanged. */
   placeNow(target: string): string {
-    const [, table] = /^leader of (.+)$/.exec(target) ?? [];
+    const table = tableLedBy(target);
     return table === undefined ? target : this.#leaderOf(table);
   }
 
@@ -205,10 +206,7 @@ export class DrillFaults {
       (life?.node.status().groups ?? []).filter(({ role, group }) => role === "leader" && group !== 0)
         .map((group) => ({ name, isOfTable: group.table === table })));
     const ofTable = led.filter(({ isOfTable }) => isOfTable);
-    const counts = new Map<string, number>();
-    for (const { name } of ofTable.length > 0 ? ofTable : led) counts.set(name, (counts.get(name) ?? 0) + 1);
-    const [most] = [...counts].toSorted(([, left], [, right]) => right - left);
-    return most?.[0] ?? "nobody";
+    return busiestLeader((ofTable.length > 0 ? ofTable : led).map(({ name }) => name)) ?? "nobody";
   }
 }
 

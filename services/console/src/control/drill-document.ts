@@ -10,7 +10,8 @@ const noFindings = { kind: "findings", max: 0 } as const;
 /** Parses a drill given as YAML text or as an object. Returns an error message if it is invalid. */
 export async function readDrillDocument(document: unknown): Promise<Drill | string> {
   if (typeof document !== "string" && !isJson(document)) return '"document" must be YAML text or an object.';
-  const { readDrillFile, perSecondMax } = await import("@azimuth/drills/spec/file/drill-file.ts");
+  const { readDrillFile } = await import("@azimuth/drills/spec/file/drill-file.ts");
+  const { perSecondMax } = await import("@azimuth/runs/loads/all-loads.ts");
   const read = readDrillFile(typeof document === "string" ? document : JSON.stringify(document));
   if (read.kind === "error") {
     const { line, message } = read;

@@ -1,7 +1,7 @@
 // The client with which the control API reads and writes tables. It signs with the root access key, and retries through
 // failovers, throttling and busy tables until a deadline.
 import { sleep } from "@azimuth/harness/sleep.ts";
-import type { ServiceDeps } from "@azimuth/drills/run/load/service-client.ts";
+import type { ServiceDeps } from "@azimuth/runs/loads/service-client.ts";
 import { Database } from "@azimuth/harness/data/database.ts";
 import { isJson, type Json } from "@azimuth/harness/data/item.ts";
 import { controlAgent } from "@azimuth/operator/request-record.ts";

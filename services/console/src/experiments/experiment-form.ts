@@ -1,7 +1,7 @@
 // Derives the inputs of the Experiments page from an experiment's file. An input is a range of the text, which the page
 // replaces, so the file keeps its comments and its line numbers. Only `azimuth simulate` validates the values.
-import { keysOf, labelOf } from "@azimuth/drills/spec/file/field-names.ts";
-import { excessOfYaml } from "@azimuth/drills/spec/file/yaml-limits.ts";
+import { keysOf, labelOf } from "@azimuth/runs/file/field-names.ts";
+import { excessOfYaml } from "@azimuth/runs/file/yaml-limits.ts";
 import { isMap, isNode, isSeq, parseDocument } from "yaml";
 
 export interface ExperimentForm {

@@ -1,17 +1,11 @@
 // The calls of a built-in load that got no response. Routers cannot record a request that never reaches them, as while
 // the endpoint is down, so without the load's own account such a period would have no failures.
 import { connectionErrors, type RequestRecord } from "@azimuth/operator/request-record.ts";
+import type { UnansweredCall } from "@azimuth/runs/loads/service-client.ts";
 import type { Call } from "./calls.ts";
 
-export interface UnansweredCall
-  extends Pick<RequestRecord, "invocation" | "client" | "operation" | "tables" | "began" | "ended"> {
-  readonly attempts: readonly UnansweredAttempt[];
-}
-
-export interface UnansweredAttempt extends Pick<RequestRecord, "began" | "ended"> {
-  /** The HTTP client's reason, such as ECONNREFUSED. */
-  readonly reason: string;
-}
+/** The members of a request's record that only a router can fill. */
+export const unseenByClient = { replicas: "", hindrances: 0, disturbance: null };
 
 const idPrefix = "unanswered-";
 const connectFailures = ["ECONNREFUSED", "EHOSTUNREACH", "ENETUNREACH", "ENOTFOUND", "EAI_AGAIN"];
@@ -25,8 +19,7 @@ export function recordsOfUnanswered(
   return calls.filter(({ invocation }) => !known.has(invocation)).flatMap(({ attempts, ...call }) =>
     attempts.map(({ began, ended, reason }, position) => ({
       ...call, began, ended, number: 0, requestId: `${idPrefix}${call.invocation}-${position + 1}`,
-      attempt: position + 1, keys: [], status: 0, error: errorOf(reason), replicas: "", hindrances: 0,
-      disturbance: null,
+      attempt: position + 1, keys: [], status: 0, error: errorOf(reason), ...unseenByClient,
     })));
 }
 

@@ -1,8 +1,8 @@
 // Compares the runs of several variants: the range of each measure, its winner, and the winner of the whole comparison.
 // A run without a verdict lacks evidence, so it is listed but not measured.
+import { isClearlyBelow, rangeOf, runsMin, type Range } from "@azimuth/runs/sweep/ranges.ts";
 import { listText } from "../../spec/wording.ts";
-import { measureNames, measures, type MeasureName } from "./measures.ts";
-import { isClearlyBelow, rangeOf, runsMin, type Range } from "./ranges.ts";
+import { rankedNames, ranking, type RankedName } from "./ranking.ts";
 import { conditions, type Condition, type RunSummary } from "./run-summary.ts";
 
 export interface VariantRuns {
@@ -33,7 +33,7 @@ export interface Comparison extends Omit<ComparisonInput, "why"> {
 }
 
 export interface ComparedMeasure {
-  readonly name: MeasureName;
+  readonly name: RankedName;
   /** The range of each variant, in their order; null if none of its runs has the measure. */
   readonly ranges: readonly (Range | null)[];
   /** The name of the variant whose range lies clearly below all others. */
@@ -41,7 +41,7 @@ export interface ComparedMeasure {
 }
 
 interface Ranked extends VariantRuns {
-  readonly ranges: Readonly<Record<MeasureName, Range | null>>;
+  readonly ranges: Readonly<Record<RankedName, Range | null>>;
 }
 
 export function compareVariants({ name, description, variants, why }: ComparisonInput): Comparison {
@@ -58,7 +58,7 @@ export function compareVariants({ name, description, variants, why }: Comparison
   return {
     version: 1, kind: "comparison", name, description, winner: winner?.name ?? null,
     summary: reason ?? (winner === undefined ? describeTie(ranked) : describeWin(winner, ranked)),
-    measures: measureNames.filter((measure) => hasUsers || measures[measure].role !== "users").map((measure) => ({
+    measures: rankedNames.filter((measure) => hasUsers || ranking[measure].role !== "users").map((measure) => ({
       name: measure, ranges: ranked.map(({ ranges }) => ranges[measure]),
       winner: best((one, other) => advantagesOf(one, other).includes(measure))?.name ?? null,
     })),
@@ -72,7 +72,7 @@ export function measuredRuns({ runs }: VariantRuns): readonly RunSummary[] {
 
 function withRanges(variant: VariantRuns, omitsAssertions: boolean): Ranked {
   const runs = measuredRuns(variant);
-  const ranges = measureNames.map((name) => [name, omitsAssertions && name === "failedChecks" ? null : rangeOf(
+  const ranges = rankedNames.map((name) => [name, omitsAssertions && name === "failedChecks" ? null : rangeOf(
     runs.flatMap(({ values }) => values[name] ?? []), runs.some(({ lowerBounds }) => lowerBounds.includes(name)))]);
   return { ...variant, ranges: Object.fromEntries(ranges) as Ranked["ranges"] };
 }
@@ -85,12 +85,12 @@ function whyUndecidable(variants: readonly VariantRuns[]): string | undefined {
 }
 
 /** Returns the ranked measures in which `one` is clearly better. */
-function advantagesOf(one: Ranked, other: Ranked): readonly MeasureName[] {
-  return measureNames.filter((name) => measures[name].role !== "context" && isBelow(name, one, other));
+function advantagesOf(one: Ranked, other: Ranked): readonly RankedName[] {
+  return rankedNames.filter((name) => ranking[name].role !== "context" && isBelow(name, one, other));
 }
 
-function isBelow(name: MeasureName, one: Ranked, other: Ranked): boolean {
-  return isClearlyBelow(measures[name], one.ranges[name], other.ranges[name]);
+function isBelow(name: RankedName, one: Ranked, other: Ranked): boolean {
+  return isClearlyBelow(ranking[name], one.ranges[name], other.ranges[name]);
 }
 
 /**
@@ -100,15 +100,15 @@ function isBelow(name: MeasureName, one: Ranked, other: Ranked): boolean {
 function beats(one: Ranked, other: Ranked): boolean {
   const [gains, losses] = [advantagesOf(one, other), advantagesOf(other, one)];
   // A variant that fails or loses more requests may well be faster with the rest, and make fewer failing calls.
-  for (const isDecisive of [isAboutFailures, (name: MeasureName) => measures[name].role === "users"]) {
+  for (const isDecisive of [isAboutFailures, (name: RankedName) => ranking[name].role === "users"]) {
     if ([...gains, ...losses].some(isDecisive)) return !losses.some(isDecisive);
   }
-  const isResult = (name: MeasureName): boolean => measures[name].role === "result";
+  const isResult = (name: RankedName): boolean => ranking[name].role === "result";
   if (losses.some(isResult)) return false;
   return gains.some(isResult) || (gains.length > 0 && losses.length === 0 && !isBelow("completedCalls", one, other));
 }
 
-function isAboutFailures(name: MeasureName): boolean {
+function isAboutFailures(name: RankedName): boolean {
   return name === "userFailedPercent" || name === "lostRequests";
 }
 
@@ -133,8 +133,8 @@ function describePair(one: Ranked, other: Ranked): string {
     `${losses.length === 0 ? "" : `, and worse in ${labelsText(losses)}`}.${fewer}`;
 }
 
-function labelsText(names: readonly MeasureName[]): string {
-  return listText(names.map((name) => measures[name].label));
+function labelsText(names: readonly RankedName[]): string {
+  return listText(names.map((name) => ranking[name].label));
 }
 
 function notesOf(variant: VariantRuns): readonly string[] {

@@ -1,13 +1,17 @@
 // Reduces the verdict of one run to what a comparison needs: its measurements, its conditions and its timeline.
+import { measuredOf, measureRecord, type Measured } from "@azimuth/runs/measures/measure-record.ts";
+import type { Timeline } from "@azimuth/runs/report/timeline.ts";
 import { groupFindings } from "../../measure/findings/group-findings.ts";
-import type { DrillVerdict, Timeline } from "../drill-verdict.ts";
-import type { MeasureName } from "./measures.ts";
+import type { DrillVerdict } from "../drill-verdict.ts";
+import { failedChecksOf, verdictEvidenceOf } from "../measure-history.ts";
+import { rankedNames, ranking, type RankedName } from "./ranking.ts";
 
-export interface RunSummary extends Timeline, Pick<DrillVerdict, "seed" | "outcome" | "why" | "notes"> {
-  /** The measurements that the run has. */
-  readonly values: Readonly<Partial<Record<MeasureName, number>>>;
+export interface RunSummary
+  extends Timeline, Partial<Measured>, Pick<DrillVerdict, "seed" | "outcome" | "why" | "notes"> {
+  /** The ranked measurements that the run has. */
+  readonly values: Readonly<Partial<Record<RankedName, number>>>;
   /** The measurements that had not ended with the run, so that their true value is higher. */
-  readonly lowerBounds: readonly MeasureName[];
+  readonly lowerBounds: readonly RankedName[];
   /** The parts of the drill that decide what was measured. */
   readonly conditions: Readonly<Record<Condition, string>>;
   /** The title and the size of each group of findings. */
@@ -26,10 +30,9 @@ const latencyCallsMin = 20;
 
 export function summarizeRun(verdict: DrillVerdict): RunSummary {
   const { seed, outcome, why, notes, times, timeline, users, stats: { calls, failed, retried } } = verdict;
-  const failures = [...verdict.assertions, ...verdict.guarantees]
-    .filter(({ result }) => result === "failed" || result === "violated").map(({ name }) => name);
   return {
-    seed, outcome, why, ...measure(verdict, failures.length), conditions: conditionsOf(verdict), failures,
+    seed, outcome, why, ...rankedValuesOf(verdict), conditions: conditionsOf(verdict),
+    ...(verdict.measures && measuredOf(verdict)), failures: failedChecksOf(verdict),
     findings: groupFindings(verdict.findings).map(({ title, members }) => ({ title, count: members.length })),
     notes: [...notes, ...sampleNotes(verdict)], times, stats: { calls, failed, retried },
     faults: verdict.faults.map(({ fault, began, ended }) => ({ fault, began, ended })), timeline,
@@ -44,37 +47,15 @@ function sampleNotes({ faults, stats }: DrillVerdict): readonly string[] {
   return calls < latencyCallsMin ? [`The latency is that of fewer than ${latencyCallsMin} calls.`] : [];
 }
 
-function measure(verdict: DrillVerdict, failedChecks: number): Pick<RunSummary, "values" | "lowerBounds"> {
-  const { stats, times, resilience, capacity, users } = verdict;
-  const hasFaults = verdict.faults.length > 0;
-  const latency = hasFaults ? stats.during : stats.before;
-  // An application that has stopped makes no failing calls, and must not look better for it.
-  const silentMs = Math.max(0, ...stats.trafficLosses.map(({ since }) => times.ended - since));
-  const userLatency = hasFaults ? users?.during : users?.before;
-  const values = {
-    userFailedPercent: users?.requests ? (100 * users.failed) / users.requests : null,
-    lostRequests: users?.verification?.lost, userP50Ms: userLatency?.medianMs, userP99Ms: userLatency?.p99Ms,
-    userOutageMs: users && (users.outage?.ms ?? 0),
-    userRecoveryMs: users && hasFaults ? users.recoveryMs ?? times.ended - times.faultsEnded : null,
-    completedCalls: stats.calls - stats.failed,
-    failedPercent: stats.calls === 0 ? null : (100 * stats.failed) / stats.calls,
-    p50Ms: latency.medianMs, p99Ms: latency.p99Ms,
-    outageMs: Math.max(stats.outages[0]?.ms ?? 0, silentMs),
-    recoveryMs: hasFaults ? stats.recoveryMs ?? times.ended - times.faultsEnded : null,
-    // Without a failed request there is nothing to retry.
-    amplification: hasFaults ? resilience.retries?.factor ?? 1 : null,
-    readUnits: capacity?.readUnits, writeUnits: capacity?.writeUnits,
-    findings: verdict.findings.length, failedChecks,
-  } satisfies Record<MeasureName, unknown>;
+/** The ranked measures need only the verdict, so a report of any earlier version has them too. */
+function rankedValuesOf(verdict: DrillVerdict): Pick<RunSummary, "values" | "lowerBounds"> {
+  const { began, faultsBegan, ended } = verdict.times;
+  const times = { began, measuredFrom: faultsBegan, loadEnded: ended, ended };
+  const { measures, atLeast } = measureRecord({ times, steps: [], rate: [], ...verdictEvidenceOf(verdict) });
+  const values = rankedNames.map((name) => [name, measures[ranking[name].measure]] as const);
   return {
-    values: Object.fromEntries(Object.entries(values).filter(([, value]) => typeof value === "number")),
-    lowerBounds: [
-      ...(users?.verification?.unverified ? ["lostRequests"] as const : []),
-      ...(users?.outage?.isOngoing ? ["userOutageMs"] as const : []),
-      ...(hasFaults && users?.recoveryMs === null ? ["userRecoveryMs"] as const : []),
-      ...(silentMs > 0 ? ["outageMs"] as const : []),
-      ...(hasFaults && stats.recoveryMs === null ? ["recoveryMs"] as const : []),
-    ],
+    values: Object.fromEntries(values.filter(([, value]) => value !== null)),
+    lowerBounds: rankedNames.filter((name) => atLeast.includes(ranking[name].measure)),
   };
 }
 

@@ -1,12 +1,12 @@
 // Computes the statistics of the application's calls in a drill: failed and retried calls, latency before, during and
 // after the faults, the longest outage of each table, and the recovery time.
 import { replicatedWriteConflict } from "@azimuth/operator/signed-client.ts";
+import { percentileOf } from "@azimuth/runs/measures/percentile.ts";
 import type { DrillTimes } from "../../evidence/drill-times.ts";
 import { isFailure, wasRetried, type Call } from "../../evidence/traffic/calls.ts";
 import type { Silence } from "../../evidence/traffic/segments.ts";
 import { writing } from "../../evidence/traffic/traffic.ts";
 import { noticeableMs, outageMsMin, quietMs, slowFactor } from "../../spec/thresholds.ts";
-import { percentileOf } from "../percentile.ts";
 import { findRaisedLatency } from "../raised-latency.ts";
 import type { Tolerate } from "../tolerances.ts";
 import { findReturn, findTrafficLosses, type TrafficLoss } from "./traffic-loss.ts";

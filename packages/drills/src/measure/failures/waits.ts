@@ -1,8 +1,8 @@
 // Measures what requests were waiting for when their users gave up.
+import { percentileOf } from "@azimuth/runs/measures/percentile.ts";
 import type { UserRequest } from "@azimuth/zonal-service/evidence.ts";
 import type { Timed } from "../../evidence/drill-times.ts";
 import { deadlineShare, longShareMin, repeatFactor } from "../../spec/thresholds.ts";
-import { percentileOf } from "../percentile.ts";
 import { durationOf } from "../raised-latency.ts";
 import { Spans } from "../users/instance-activity.ts";
 import type { ProgramCall } from "../users/program-calls.ts";

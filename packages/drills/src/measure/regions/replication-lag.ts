@@ -1,7 +1,7 @@
 // Measures how long each acknowledged write took to reach the other regions, from its response to its arrival. The
 // times are those of the routers' logs, which clock faults do not change.
+import { percentileOf } from "@azimuth/runs/measures/percentile.ts";
 import type { ReplicationLog } from "../../evidence/replication-log.ts";
-import { percentileOf } from "../percentile.ts";
 import { acknowledgedWrites, arrivedAt, type GlobalItem } from "./item-versions.ts";
 import type { LinkLag } from "./regions-summary.ts";
 

@@ -2,12 +2,12 @@
 // left in DynamoDB with what the requests of its route left in the steady state. What cannot be compared is reported
 // with the reason, and never counts as passed.
 import { durationText } from "@azimuth/harness/duration.ts";
+import { percentileOf } from "@azimuth/runs/measures/percentile.ts";
 import type { VerifyingRead } from "@azimuth/zonal-service/evidence.ts";
 import type { Timed } from "../../evidence/drill-times.ts";
 import type { StoredItems } from "../../evidence/service-record.ts";
 import type { TableDescription } from "../../evidence/traffic/table-definitions.ts";
 import { explainedShareMin, lagMarginMs, overdueLagFactor, slowWorkMs, steadyCountMin } from "../../spec/thresholds.ts";
-import { percentileOf } from "../percentile.ts";
 import { isAccepted, type CheckContext, type CheckResult, type Symptom } from "./check-context.ts";
 import { checkFailedItems } from "./check-failed-items.ts";
 import { describeDeviation, explainDeviation, type Deviating } from "./describe-items.ts";

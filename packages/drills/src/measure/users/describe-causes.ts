@@ -1,12 +1,12 @@
 // Puts the evidence for each group of failed requests (find-causes.ts) into a sentence, with its numbers.
 import { durationText } from "@azimuth/harness/duration.ts";
+import { percentileOf } from "@azimuth/runs/measures/percentile.ts";
 import type { InstancePeriod, InstanceState, UserRequest } from "@azimuth/zonal-service/evidence.ts";
 import { outcomeText } from "@azimuth/zonal-service/traffic/exchange.ts";
 import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
 import type { Timed } from "../../evidence/drill-times.ts";
 import { exitSlackMs, leadMs } from "../../spec/thresholds.ts";
 import { listText } from "../../spec/wording.ts";
-import { percentileOf } from "../percentile.ts";
 import { durationOf } from "../raised-latency.ts";
 import { commonest } from "../routes/check-context.ts";
 import { overlaps } from "../routes/impairments.ts";

@@ -1,5 +1,6 @@
 // Sorts the failed and slow requests of a service's users by what the evidence shows about each: the state of its
 // instance, that instance's DynamoDB calls, and its load. No rule reads a path or a response body.
+import { percentileOf } from "@azimuth/runs/measures/percentile.ts";
 import {
   isOwnError, type InstancePeriod, type InstanceState, type RelayedCall, type UserRequest,
 } from "@azimuth/zonal-service/evidence.ts";
@@ -8,7 +9,6 @@ import {
   exitSlackMs, groupGapMs, leadMs, slowCallMsMin, slowFactor, slowMs, stormCallsMin, stormFactor, totalStormFactor,
   waitingCallsMin,
 } from "../../spec/thresholds.ts";
-import { percentileOf } from "../percentile.ts";
 import { durationOf } from "../raised-latency.ts";
 import { DeferredCalls } from "./deferred-calls.ts";
 import { failoverOf, findFailovers, type Failover } from "./failovers.ts";

@@ -2,6 +2,7 @@
 // instances. It is a pure function, and takes O(n log n) time in the number of records.
 import { durationText } from "@azimuth/harness/duration.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
+import { percentileOf } from "@azimuth/runs/measures/percentile.ts";
 import type { InstancePeriod, RelayedCall, ServiceCall, UserRequest } from "@azimuth/zonal-service/evidence.ts";
 import type { InstanceResult } from "@azimuth/zonal-service/instances/instance.ts";
 import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
@@ -10,7 +11,6 @@ import type { LoggedFault } from "../../evidence/logged-fault.ts";
 import type { ServiceRecord } from "../../evidence/service-record.ts";
 import { exitSlackMs } from "../../spec/thresholds.ts";
 import { listText } from "../../spec/wording.ts";
-import { percentileOf } from "../percentile.ts";
 import { durationOf } from "../raised-latency.ts";
 import { staleSpansOf } from "../routes/impairments.ts";
 import type { Verification } from "../routes/route-finding.ts";

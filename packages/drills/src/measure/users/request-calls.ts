@@ -4,9 +4,9 @@
 //
 // The result chooses a problem's evidence and its advice. It fails a drill only together with a wrong result.
 import type { Place } from "@azimuth/problems/problem.ts";
+import { percentileOf } from "@azimuth/runs/measures/percentile.ts";
 import type { UserRequest, VerifyingRead } from "@azimuth/zonal-service/evidence.ts";
 import { placeAmong } from "../failures/call-place.ts";
-import { percentileOf } from "../percentile.ts";
 import { ValueIndex } from "../routes/value-index.ts";
 import { Spans, Times } from "./instance-activity.ts";
 import type { ProgramCall } from "./program-calls.ts";

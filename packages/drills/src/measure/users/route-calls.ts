@@ -1,8 +1,8 @@
 // Estimates the DynamoDB calls that requests need, by their routes. After a fault, users may all send a route that
 // makes more calls than the average, as when their journeys begin again.
+import { percentileOf } from "@azimuth/runs/measures/percentile.ts";
 import type { UserRequest } from "@azimuth/zonal-service/evidence.ts";
 import type { Timed } from "../../evidence/drill-times.ts";
-import { percentileOf } from "../percentile.ts";
 import { Spans, type InstanceActivity } from "./instance-activity.ts";
 
 interface RouteEvidence {

@@ -1,10 +1,10 @@
 // What the users of a service saw during a drill. It is the member `users` of a verdict, and of the JSON report.
 // measure-users.ts computes it. Times are in milliseconds since 1970.
+import type { TimeBucket } from "@azimuth/runs/report/timeline.ts";
 import type { InstancePeriod } from "@azimuth/zonal-service/evidence.ts";
 import type { InstanceResult } from "@azimuth/zonal-service/instances/instance.ts";
 import type { MachineLoad } from "@azimuth/zonal-service/machine-load.ts";
 import type { LostRequest, RouteCheck, RouteFinding, Verification } from "../routes/route-finding.ts";
-import type { TimeBucket } from "../time-buckets.ts";
 import type { AwaitedDependency } from "./awaited-connections.ts";
 
 export interface UsersSummary extends UserCounts, UserRecovery {

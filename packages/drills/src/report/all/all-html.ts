@@ -3,6 +3,7 @@
 import { durationText } from "@azimuth/harness/duration.ts";
 import { escaped } from "@azimuth/harness/report/escape.ts";
 import { htmlPage, listHtml, resultsHtml } from "@azimuth/harness/report/html-page.ts";
+import { timelineHtml, timelineStyle } from "@azimuth/runs/report/timeline-html.ts";
 import type { AllResult } from "../../judge/all/all-result.ts";
 import { coverageOf, coverageText } from "../../judge/all/coverage.ts";
 import { rateText } from "../../judge/all/rates.ts";
@@ -11,7 +12,6 @@ import type { CallsResult } from "../../judge/calls/calls-result.ts";
 import { chartsMax, evidenceHtml, problemListHtml, problemStyle } from "../problems/problem-html.ts";
 import { showListed, type ShownProblem, type ShowOptions } from "../problems/shown-problem.ts";
 import { detailsHtml, leadHtml } from "../report-html.ts";
-import { timelineHtml, timelineStyle } from "../timeline-html.ts";
 import { usersStyle, usersSummaryLines } from "../users/users-html.ts";
 import { headlineOf, rowOf } from "./all-overview.ts";
 import {

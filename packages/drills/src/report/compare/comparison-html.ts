@@ -2,22 +2,23 @@
 // bar, and the timelines of the runs on shared axes.
 import { escaped } from "@azimuth/harness/report/escape.ts";
 import { htmlPage, listHtml } from "@azimuth/harness/report/html-page.ts";
+import { timelineHtml, timelineStyle } from "@azimuth/runs/report/timeline-html.ts";
+import type { Range } from "@azimuth/runs/sweep/ranges.ts";
 import type { ComparedMeasure, Comparison, VariantRuns } from "../../judge/compare/comparison.ts";
-import { measures } from "../../judge/compare/measures.ts";
-import type { Range } from "../../judge/compare/ranges.ts";
+import { ranking } from "../../judge/compare/ranking.ts";
 import type { RunSummary } from "../../judge/compare/run-summary.ts";
-import { timelineHtml, timelineStyle } from "../timeline-html.ts";
 import { differencesText, headlineText, legend, outcomesText, problemLines, rangeTexts } from "./comparison-wording.ts";
 
 /** The number of runs of each variant whose timelines are drawn. */
 const timelinesMax = 10;
 const outcomes = { passed: "passed", failed: "failed", none: "no verdict" } as const;
 
-export function comparisonHtml(comparison: Comparison): string {
+/** `sweep` has the plots and the table of the measures that the file names. */
+export function comparisonHtml(comparison: Comparison, sweep = { html: "", style: "" }): string {
   const { name, description, winner, summary, variants, notes } = comparison;
   const [differences, problems] = [differencesText(comparison), variants.flatMap(problemLines)];
   const title = `${name}: ${headlineText(comparison)}`;
-  return htmlPage({ title, style: `${timelineStyle}${comparisonStyle}` }, `<header>
+  return htmlPage({ title, style: `${timelineStyle}${sweep.style}${comparisonStyle}` }, `<header>
 <h1>${escaped(name)}</h1>
 <p>${escaped(description)}</p>
 </header>
@@ -27,7 +28,7 @@ export function comparisonHtml(comparison: Comparison): string {
 <p class="why">${escaped(summary)}</p>
 ${differences === undefined ? "" : `<p class="open">${escaped(differences)}</p>`}
 </section>
-<h2 id="measures">Measures</h2>
+${sweep.html}<h2 id="measures">Measures</h2>
 ${measuresTable(comparison)}
 <p class="quiet small">${escaped(legend)} The bars of a row share one scale, which begins at zero.</p>
 ${problems.length === 0 ? "" : `<h2>Findings and failed assertions</h2>\n${listHtml(problems)}`}
@@ -45,7 +46,7 @@ function measuresTable({ variants, measures: compared }: Comparison): string {
       return `<td${isBest ? ' class="best"' : ""}><b>${escaped(median)}</b>${isBest ? " <em>best</em>" : ""}
 <span class="quiet small">${escaped(ends)}</span>${range && most > 0 ? rangeBar(range, most) : ""}</td>`;
     });
-    return `<tr><th scope="row">${measures[name].label}</th>${cells.join("")}</tr>`;
+    return `<tr><th scope="row">${ranking[name].label}</th>${cells.join("")}</tr>`;
   };
   const heads = ["measure", ...variants.map(({ name }) => name)].map((text) => `<th scope="col">${escaped(text)}</th>`);
   return `<div class="measures" role="region" aria-labelledby="measures" tabindex="0">

@@ -1,7 +1,7 @@
 // The texts that the terminal and the HTML report of a comparison share.
+import type { Range } from "@azimuth/runs/sweep/ranges.ts";
 import { measuredRuns, type Comparison, type VariantRuns } from "../../judge/compare/comparison.ts";
-import { measures, type MeasureName } from "../../judge/compare/measures.ts";
-import type { Range } from "../../judge/compare/ranges.ts";
+import { ranking, type RankedName } from "../../judge/compare/ranking.ts";
 import { listText } from "../../spec/wording.ts";
 
 export const legend = "Each cell has the median and the range of the runs. Latency is that during the faults, or " +
@@ -12,9 +12,9 @@ export function headlineText({ winner }: Comparison): string {
 }
 
 /** Returns the median and the range as texts. The range is "" if its ends look alike. */
-export function rangeTexts(name: MeasureName, range: Range | null): readonly [median: string, range: string] {
+export function rangeTexts(name: RankedName, range: Range | null): readonly [median: string, range: string] {
   if (range === null) return ["-", ""];
-  const { text } = measures[name];
+  const { text } = ranking[name];
   const mark = range.isLowerBound ? "> " : "";
   const [min, max] = [text(range.min), text(range.max)];
   return min === max ? [`${mark}${max}`, ""] : [text(range.median), `${min} to ${mark}${max}`];

@@ -3,9 +3,9 @@
 import { durationText } from "@azimuth/harness/duration.ts";
 import { escaped } from "@azimuth/harness/report/escape.ts";
 import { htmlPage } from "@azimuth/harness/report/html-page.ts";
+import { timelineStyle } from "@azimuth/runs/report/timeline-html.ts";
 import type { Limit, LimitRun } from "../../judge/limit/bisection.ts";
 import { valueText } from "../../judge/limit/varied-number.ts";
-import { timelineStyle } from "../timeline-html.ts";
 import { byValue, conclusionOf, runCells, runColumns } from "./limit-wording.ts";
 
 const height = 150;

@@ -2,12 +2,12 @@
 import { durationText } from "@azimuth/harness/duration.ts";
 import { escaped } from "@azimuth/harness/report/escape.ts";
 import { listHtml, type ResultLine } from "@azimuth/harness/report/html-page.ts";
+import { timelineHtml } from "@azimuth/runs/report/timeline-html.ts";
 import type { DrillVerdict } from "../../judge/drill-verdict.ts";
 import { totalOf } from "../../judge/user-assertions.ts";
 import type { RouteFinding } from "../../measure/routes/route-finding.ts";
 import type { FailureGroup, UsersSummary } from "../../measure/users/users-summary.ts";
 import { fixHtml, requestsHtml } from "../problems/problem-html.ts";
-import { timelineHtml } from "../timeline-html.ts";
 import {
   countCells, countColumns, findingTitle, periodText, phaseRows, sizeText, statusesText, summaryLines, zoneColumns,
   zoneRecoveryNotes, zoneRow,

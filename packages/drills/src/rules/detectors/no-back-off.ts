@@ -3,11 +3,11 @@
 // disabled that, or has its own retry loop, sends dozens in a row.
 import { durationText } from "@azimuth/harness/duration.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
+import { percentileOf } from "@azimuth/runs/measures/percentile.ts";
 import { isFailure } from "../../evidence/traffic/calls.ts";
 import type { Traffic } from "../../evidence/traffic/traffic.ts";
 import type { Finding } from "../../measure/findings/finding.ts";
 import { keyText, showRequest, timeText } from "../../measure/findings/show-request.ts";
-import { percentileOf } from "../../measure/percentile.ts";
 import { instanceOf } from "../../measure/routes/impairments.ts";
 import { backoffFactorMin, flatPauseMsMax, loopAttemptsMin, loopPauseMsMax } from "../../spec/thresholds.ts";
 

@@ -1,6 +1,6 @@
 // Reads a cluster's tables through a drill's own client, which no relay sees.
 import { Database } from "@azimuth/harness/data/database.ts";
-import type { ServiceClient } from "./service-client.ts";
+import type { ServiceClient } from "@azimuth/runs/loads/service-client.ts";
 
 export function databaseOf(client: Pick<ServiceClient, "call">): Database {
   return new Database(async (operation, input) => {

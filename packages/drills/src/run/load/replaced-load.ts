@@ -1,7 +1,9 @@
 // Adapts the steps of a drill whose built-in load has been replaced by the user's application or service.
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
+import { findLoad } from "@azimuth/runs/loads/all-loads.ts";
 import type { DrillStep } from "../../spec/drill.ts";
-import { bankTable } from "./bank.ts";
+
+const [bankTable = ""] = Object.keys(findLoad("bank")?.tables ?? {});
 
 /** Moves a step on the leader of the bank's table to the table with the most requests, if none used the bank's. */
 export function onBusiestTable(step: DrillStep, requests: readonly Pick<RequestRecord, "tables">[]): DrillStep {

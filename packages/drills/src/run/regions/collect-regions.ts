@@ -1,5 +1,6 @@
 // Waits for the replication at the end of a drill with several regions, and reads the written items in each region.
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
+import type { ServiceClient } from "@azimuth/runs/loads/service-client.ts";
 import { regionOfRouter } from "../../evidence/region-access.ts";
 import { replicationLogOf, type Drained, type RegionsRecord } from "../../evidence/replication-log.ts";
 import type { Silence } from "../../evidence/traffic/segments.ts";
@@ -7,7 +8,6 @@ import { readTraffic, writing } from "../../evidence/traffic/traffic.ts";
 import { GlobalItems } from "../../measure/regions/item-versions.ts";
 import type { RegionalTables } from "../../measure/regions/regional-tables.ts";
 import type { DrillDeps } from "../drill-deps.ts";
-import type { ServiceClient } from "../load/service-client.ts";
 import type { TrafficReader } from "../timed/traffic-reader.ts";
 import { awaitReplication } from "./await-replication.ts";
 import { checkConvergence } from "./check-convergence.ts";

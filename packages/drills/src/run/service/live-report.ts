@@ -1,10 +1,10 @@
 // What the console shows of a service while it runs: the states of its instances, and its users' last seconds. A drill
 // sends this report every second, and so does the load balancer of a Compose service between drills.
+import { percentileOf } from "@azimuth/runs/measures/percentile.ts";
+import type { TimeBucket } from "@azimuth/runs/report/timeline.ts";
 import type { InstanceState, ServiceEvidence } from "@azimuth/zonal-service/evidence.ts";
 import { serviceNameOf, type Placement } from "@azimuth/zonal-service/instances/placement.ts";
-import { percentileOf } from "../../measure/percentile.ts";
 import { durationOf } from "../../measure/raised-latency.ts";
-import type { TimeBucket } from "../../measure/time-buckets.ts";
 
 export interface LiveReport {
   /** The instances, and the service's dependencies that are in a zone. */

@@ -4,13 +4,13 @@ import type { Clock } from "@azimuth/foundation/clock.ts";
 import { canonical, keyOf, type Item } from "@azimuth/harness/data/item.ts";
 import { sleep, type Ending } from "@azimuth/harness/sleep.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
+import type { ServiceClient } from "@azimuth/runs/loads/service-client.ts";
 import type { ItemAddress, ItemsRecord, StoredItem } from "../../evidence/service-record.ts";
 import { isOfApplication, wasApplied } from "../../evidence/traffic/calls.ts";
 import { writing } from "../../evidence/traffic/traffic.ts";
 import { contextOf, type RoutesInput } from "../../judge/check-routes.ts";
 import { checkItems, traceItems, type Traced } from "../../measure/routes/check-items.ts";
 import { addressOf, listItemWrites } from "../../measure/routes/item-writes.ts";
-import type { ServiceClient } from "../load/service-client.ts";
 import { describeTables, forEachLimited, readBackMsMax } from "../timed/read-back.ts";
 import type { TrafficReader } from "../timed/traffic-reader.ts";
 

@@ -2,10 +2,10 @@
 // finds the highest one at which both the machine and the service have room to spare.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { sleep, type Ending } from "@azimuth/harness/sleep.ts";
+import { percentileOf } from "@azimuth/runs/measures/percentile.ts";
 import type { ServiceEvidence } from "@azimuth/zonal-service/evidence.ts";
 import { busyPercentMax, busyPercentOf, type CpuTimes } from "@azimuth/zonal-service/machine-load.ts";
 import { findSlowCalls, OwnDelay } from "../../measure/own-delay.ts";
-import { percentileOf } from "../../measure/percentile.ts";
 import { durationOf } from "../../measure/raised-latency.ts";
 import { noticeableMs, slowMs } from "../../spec/thresholds.ts";
 import type { RateChoice } from "./rate-choice.ts";

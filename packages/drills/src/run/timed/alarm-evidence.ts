@@ -4,7 +4,7 @@
 // A metric is covered if it has data. DynamoDB publishes no zeros for errors, so an error count is also covered if the
 // requests that it counts were made.
 import { listAt, stringAt } from "@azimuth/operator/json-fields.ts";
-import type { ServiceClient } from "../load/service-client.ts";
+import type { ServiceClient } from "@azimuth/runs/loads/service-client.ts";
 
 /** A metric as CloudWatch's API names it. */
 export interface Metric {

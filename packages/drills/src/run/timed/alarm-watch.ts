@@ -8,9 +8,9 @@ import type { Clock } from "@azimuth/foundation/clock.ts";
 import { listAt, numberAt, stringAt } from "@azimuth/operator/json-fields.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
 import { Ending, sleep } from "@azimuth/harness/sleep.ts";
+import type { ServiceClient } from "@azimuth/runs/loads/service-client.ts";
 import { resultOf, untested, type AssertionResult } from "../../evidence/assertion-result.ts";
 import { isAlarmAssertion, type AlarmAssertion, type Assertion, type Drill } from "../../spec/drill.ts";
-import type { ServiceClient } from "../load/service-client.ts";
 import { findMissingEvidence, metricsOf, type Metric } from "./alarm-evidence.ts";
 
 interface Alarm {

@@ -1,13 +1,13 @@
 // Completes the history of a drill that has ended. It does all the I/O that a verdict needs: it reads the rest of the
 // routers' logs, the table definitions and the written items, and runs the assertions that are queries or commands.
 import { checkerName, type RequestRecord } from "@azimuth/operator/request-record.ts";
+import { ServiceClient } from "@azimuth/runs/loads/service-client.ts";
 import type { AssertionResult } from "../../evidence/assertion-result.ts";
 import type { DrillRecord, History, RequestLog } from "../../evidence/history.ts";
 import { isOfApplication } from "../../evidence/traffic/calls.ts";
 import { RegionalTables } from "../../measure/regions/regional-tables.ts";
 import type { Assertion } from "../../spec/drill.ts";
 import type { CommandResult, DrillDeps } from "../drill-deps.ts";
-import { ServiceClient } from "../load/service-client.ts";
 import { awaitRegions, collectRegions } from "../regions/collect-regions.ts";
 import { runAssertion } from "./live-assertions.ts";
 import { describeTables, readBackMsMax, readWrittenItems } from "./read-back.ts";

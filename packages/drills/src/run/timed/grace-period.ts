@@ -3,13 +3,13 @@
 // milliseconds, so its recording of the traffic (observation.ts) is extended when one of these detectors would
 // otherwise have no evidence.
 import { checkerName, type RequestRecord } from "@azimuth/operator/request-record.ts";
+import { ServiceClient } from "@azimuth/runs/loads/service-client.ts";
 import { readTraffic } from "../../evidence/traffic/traffic.ts";
 import { findIgnoredPages } from "../../rules/detectors/ignored-page.ts";
 import { findLeftUnprocessed } from "../../rules/detectors/left-unprocessed.ts";
 import { findRetriesFailingOwnCondition } from "../../rules/detectors/retry-failed-own-condition.ts";
 import { continueWithinMs } from "../../spec/thresholds.ts";
 import type { DrillDeps } from "../drill-deps.ts";
-import { ServiceClient } from "../load/service-client.ts";
 import { describeTables } from "./read-back.ts";
 
 /** The longest time that a detector gives an application, with a margin for the difference between clocks. */

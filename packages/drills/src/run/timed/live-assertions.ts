@@ -1,8 +1,8 @@
 // Checks the assertions that need the cluster or a command. The history keeps their results.
+import type { ServiceClient } from "@azimuth/runs/loads/service-client.ts";
 import { resultOf, type AssertionResult } from "../../evidence/assertion-result.ts";
 import type { Assertion } from "../../spec/drill.ts";
 import type { DrillDeps } from "../drill-deps.ts";
-import type { ServiceClient } from "../load/service-client.ts";
 import { plainRow, sameRows } from "./plain-rows.ts";
 
 /** Runs an assertion that needs the cluster or a command. */

@@ -5,8 +5,8 @@
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
+import type { ServiceClient } from "@azimuth/runs/loads/service-client.ts";
 import { defineTables, tableKey, type TableDescription } from "../../evidence/traffic/table-definitions.ts";
-import type { ServiceClient } from "../load/service-client.ts";
 
 export const itemsMax = 2_000;
 /** The timeout for reading table definitions and written items from the cluster. */

@@ -3,10 +3,10 @@
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import { listAt, stringAt, textsAt } from "@azimuth/operator/json-fields.ts";
+import type { RegionPlan } from "@azimuth/runs/loads/load-spec.ts";
+import type { ServiceClient } from "@azimuth/runs/loads/service-client.ts";
 import type { Drill, DrillStep, StepFault } from "../../spec/drill.ts";
 import { actionFaultsMax } from "../../spec/fis/translation.ts";
-import type { RegionPlan } from "../../spec/region-plan.ts";
-import type { ServiceClient } from "../load/service-client.ts";
 
 export interface ResolvedStep {
   readonly faults: readonly StepFault[];

@@ -2,8 +2,15 @@
 // verdict. The command line and the console call `startDrill` and watch its events.
 //
 // All faults are healed before the drill ends: after the last fault, when it is stopped, and after an exception.
+import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import { commandText, type RunningProgram } from "@azimuth/harness/programs/program.ts";
 import { checkerName, type RequestRecord } from "@azimuth/operator/request-record.ts";
+import type { LoadSpec, RegionPlan } from "@azimuth/runs/loads/load-spec.ts";
+import { LoadError } from "@azimuth/runs/loads/load.ts";
+import { makeGlobal } from "@azimuth/runs/loads/make-global.ts";
+import { LoadRunner } from "@azimuth/runs/loads/run-load.ts";
+import { ServiceClient, type UnansweredCall } from "@azimuth/runs/loads/service-client.ts";
+import { percentileOf } from "@azimuth/runs/measures/percentile.ts";
 import type { Placement } from "@azimuth/zonal-service/instances/placement.ts";
 import { MachineWatch } from "@azimuth/zonal-service/machine-load.ts";
 import { placePrograms, programsOf } from "@azimuth/zonal-service/programs.ts";
@@ -23,29 +30,23 @@ import type { History } from "../../evidence/history.ts";
 import { stoppedText, type NoVerdict } from "../../evidence/no-verdict.ts";
 import { callsOf, isOfApplication } from "../../evidence/traffic/calls.ts";
 import { inferRetries } from "../../evidence/traffic/inferred-retries.ts";
-import type { UnansweredCall } from "../../evidence/traffic/unanswered-calls.ts";
 import { buildVerdict } from "../../judge/build-verdict.ts";
 import type { DrillVerdict } from "../../judge/drill-verdict.ts";
 import { findUnsteadyCalls } from "../../measure/overload.ts";
-import { percentileOf } from "../../measure/percentile.ts";
 import { durationOf } from "../../measure/raised-latency.ts";
-import { inOneRegion } from "../../measure/regions/one-region.ts";
-import { lastEndMs, type Drill } from "../../spec/drill.ts";
-import { planRegions, RegionsError, type RegionPlan } from "../../spec/region-plan.ts";
+import { inOneRegion, isMeasured, lastEndMs, type Drill } from "../../spec/drill.ts";
+import { planRegions, RegionsError } from "../../spec/region-plan.ts";
 import { scenarioOf } from "../../spec/scenarios.ts";
 import { listText } from "../../spec/wording.ts";
 import { Application, setupFailure } from "../application.ts";
 import type { DrillDeps } from "../drill-deps.ts";
-import { LoadError } from "../load/load.ts";
 import { onBusiestTable } from "../load/replaced-load.ts";
-import { startLoad, type RunningLoad } from "../load/run-load.ts";
-import { ServiceClient } from "../load/service-client.ts";
-import { makeGlobal } from "../regions/make-global.ts";
 import { runAssertionCommands, runToEnd } from "../run-commands.ts";
 import { faultsReported, type LiveReport } from "../service/live-report.ts";
 import { replaceMsMax } from "../service/replace-instances.ts";
 import { ServiceRun } from "../service/service-run.ts";
 import { AlarmWatch } from "./alarm-watch.ts";
+import { ClusterObserver } from "./cluster-observer.ts";
 import { collectHistory, type Sources } from "./collect-history.ts";
 import { FaultLog } from "./fault-log.ts";
 import { randomSeeds, runSteps } from "./run-steps.ts";
@@ -90,6 +91,8 @@ const slowHealMs = 3_000;
 /** How long a drill waits for the end of an outside fault, such as the return of a deleted pod. */
 const outsideFaultMsMax = 60_000;
 const unansweredCallsMax = 100_000;
+/** The limit on a load's pending actions, or a long outage would pile them up. */
+const pendingMax = 500;
 const progressEveryMs = 1_000;
 const steadyCheckEveryMs = 500;
 /** The calls are checked at the end of the steady state, and in a long one also at this check. */
@@ -124,6 +127,7 @@ class DrillRun {
   readonly #faults: FaultLog;
   readonly #checker: ServiceClient;
   readonly #alarms: AlarmWatch;
+  readonly #observer: ClusterObserver;
   /** Ends the faults early. Unlike `ending`, it leaves the recovery and the verdict to follow. */
   readonly #faultsEnding = new Ending();
   readonly #notes: string[] = [];
@@ -154,6 +158,7 @@ class DrillRun {
     this.#traffic = new TrafficReader(deps, deps.clock, () => void this.#keepRequests());
     this.#faults = new FaultLog(deps, deps.clock, (message) => this.#emitNote(message));
     this.#checker = new ServiceClient(deps, deps.service, checkerName);
+    this.#observer = new ClusterObserver(deps, drill);
     this.#alarms = new AlarmWatch({
       clock: deps.clock, client: this.#checker, addNote: (message) => this.#addNote(message),
       stopFaults: () => this.#faultsEnding.end(),
@@ -165,7 +170,7 @@ class DrillRun {
     const { clock } = this.#deps;
     const following = new Ending();
     const times = { began: clock.wallNow(), faultsBegan: Infinity, faultsEnded: Infinity, ended: Infinity };
-    let load: RunningLoad | undefined;
+    let load: LoadRunner | undefined;
     let followed: Promise<void> | undefined;
     let why: string | undefined;
     let usageBefore: ReturnType<NonNullable<DrillDeps["readUsage"]>> | undefined;
@@ -201,7 +206,7 @@ class DrillRun {
     this.#enter("judging", "Waiting for the last responses, and checking the results.");
     const usageAfter = usageBefore && this.#deps.readUsage?.();
     const [alarms] = await Promise.all([this.#alarms.finish(), this.#service?.stopTraffic()]);
-    await load?.stop();
+    await this.#endLoad(load);
     const commandResults = why === undefined ? await this.#checkWhileRunning(times) : undefined;
     // A stop cuts those checks short, and they then prove nothing.
     why ??= this.#stopReason;
@@ -219,13 +224,17 @@ class DrillRun {
       isStopped: why !== undefined && !hasOwnReason && this.#injectionError === undefined, unanswered: this.#unanswered,
       isOpenEnded: this.#options.meanwhile !== undefined, needsFault: this.#options.needsFault,
       hasLostConsole: this.#faults.hasLostConsole, events: this.events, notes: this.#notes, alarms,
+      observed: await this.#observer.collect(times.began, load),
       untestedActions: this.#untestedActions, capacity, audit: why === undefined ? await load?.audit() : undefined,
       times: {
         began: times.began, faultsBegan: Math.min(times.faultsBegan, now),
         faultsEnded: Math.min(times.faultsEnded, now), ended: Math.min(times.ended, now),
       },
     }, { traffic: this.#traffic, commandResults });
-    const verdict = buildVerdict(this.history);
+    return this.#finish(buildVerdict(this.history));
+  }
+
+  #finish(verdict: DrillVerdict): DrillVerdict {
     // The later scenarios need what the setup has left running. It is killed when this process exits.
     if (this.#deps.keptService === undefined) this.#setup?.signal("SIGKILL");
     this.#enter("done", `Verdict: ${verdict.outcome}.`);
@@ -241,7 +250,7 @@ class DrillRun {
     return report && { ...report, faults: this.#faults.ofService.slice(-faultsReported) };
   }
 
-  async #prepare(): Promise<RunningLoad | undefined> {
+  async #prepare(): Promise<LoadRunner | undefined> {
     const { load, setup, run, globalTables = [] } = this.#drill;
     const { clock, service, startApplication = rejectCommand } = this.#deps;
     const { regions = [] } = await this.#deps.regions?.layout() ?? {};
@@ -271,8 +280,7 @@ class DrillRun {
     await this.#traffic.begin();
     if (this.ending.isOver) return undefined;
     if (own !== undefined && traffic !== undefined) return this.#startService(own, traffic);
-    const onUnanswered = (call: UnansweredCall): void => this.#noteUnanswered(call);
-    if (run === undefined) return load && startLoad({ ...this.#deps, onUnanswered }, service, load, this.seed, plan);
+    if (run === undefined) return load && this.#startLoad(load, plan);
     this.#application = new Application(clock, startApplication, run, (message) => this.#emitNote(message));
     await this.#application.untilFirstRequest(async () => {
       await this.#traffic.read();
@@ -280,6 +288,29 @@ class DrillRun {
     }, firstRequestMsMax, this.ending);
     await this.#keepRequests();
     return undefined;
+  }
+
+  async #startLoad(spec: LoadSpec, plan: RegionPlan): Promise<LoadRunner> {
+    const deps = { ...this.#deps, onUnanswered: (call: UnansweredCall) => this.#noteUnanswered(call) };
+    // The seed decides what the load does. Ids and idempotency tokens must be new in every drill.
+    const random = { ...createSeededRandom(this.seed), bytes: (length: number) => deps.random.bytes(length) };
+    const load = new LoadRunner(deps, {
+      spec, plan, random, service: deps.service, pendingMax, recordsRequests: isMeasured(this.#drill),
+    });
+    await load.setUp();
+    load.start();
+    return load;
+  }
+
+  /** Waits for the load's last actions, and for the copies of replicas that measures cover. */
+  async #endLoad(load: LoadRunner | undefined): Promise<void> {
+    await load?.stop();
+    if (load?.omitted && isMeasured(this.#drill)) {
+      this.#addNote(`The load omitted actions while ${pendingMax} were waiting, and the measures do not count those.`);
+    }
+    if (this.#observer.watch === undefined) return;
+    await this.#observer.untilHealed(this.ending);
+    await this.#deps.keepRequests(recordingReserveMs);
   }
 
   #noteUnanswered(call: UnansweredCall): void {
@@ -352,8 +383,9 @@ class DrillRun {
 
   /** Makes the routers record request and response bodies, which the checks need. */
   #keepRequests(): Promise<readonly string[]> {
-    const { steadyMs, steps, recoveryMs, service } = this.#drill;
-    const lastMs = this.#options.meanwhile === undefined ? lastEndMs(steps) : recordingMsMax;
+    const { steadyMs, steps, recoveryMs, service, nodeSteps = [] } = this.#drill;
+    const stepsMs = Math.max(lastEndMs(steps), ...nodeSteps.map(({ atMs }) => atMs));
+    const lastMs = this.#options.meanwhile === undefined ? stepsMs : recordingMsMax;
     const startsMs = service ? steps.filter(({ replaces }) => replaces).length * replaceMsMax(service) : 0;
     const neededMs = steadyMs + lastMs + startsMs + recoveryMs + recordingReserveMs;
     return this.#deps.keepRequests(Math.min(recordingMsMax, neededMs));
@@ -374,7 +406,7 @@ class DrillRun {
       evidence: this.#service?.evidence, onInjected: () => this.#service?.releaseUsers(),
       deployment: this.#service?.deployment, placements: this.#placements, startCommand: this.#startCommand,
       emitNote: (message) => this.#emitNote(message), addNote: (message) => this.#addNote(message),
-      abort: (reason) => this.#abort(reason),
+      abort: (reason) => this.#abort(reason), observer: this.#observer, random: createSeededRandom(this.seed),
       noteEmptyAction: (action) => this.#noteUntested(action, "the cluster has none of its targets"),
     }, steps);
     if (work !== undefined) await Promise.race([work, this.ending.over]);
@@ -443,7 +475,7 @@ class DrillRun {
       const users = requests && { users: secondOf(requests, ({ failure }) => failure !== null) };
       this.#emit({ kind: "second", ...secondOf(calls, ({ outcome }) => outcome === "failed"), ...users });
     });
-    await this.#traffic.follow(ending);
+    await Promise.all([this.#traffic.follow(ending), this.#observer.follow(ending)]);
     ticking.cancel();
     this.#machine?.stop();
   }

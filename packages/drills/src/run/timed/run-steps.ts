@@ -3,6 +3,8 @@
 import { seedMax } from "@azimuth/faults/catalog.ts";
 import { nameOf } from "@azimuth/faults/fault-names.ts";
 import { rampOf } from "@azimuth/faults/ramp.ts";
+import type { RegionPlan } from "@azimuth/runs/loads/load-spec.ts";
+import type { ServiceClient } from "@azimuth/runs/loads/service-client.ts";
 import type { Deployment } from "@azimuth/zonal-service/deployment.ts";
 import type { ServiceEvidence } from "@azimuth/zonal-service/evidence.ts";
 import type { InstanceFault } from "@azimuth/zonal-service/instances/conditions.ts";
@@ -11,27 +13,23 @@ import { durationText } from "@azimuth/harness/duration.ts";
 import { Ending, sleep } from "@azimuth/harness/sleep.ts";
 import type { StepTimes } from "../../evidence/drill-events.ts";
 import { describeStepFault, type CommandFault, type Drill, type DrillStep, type StepFault } from "../../spec/drill.ts";
-import { withRegionNames, type RegionPlan } from "../../spec/region-plan.ts";
+import { withRegionNames } from "../../spec/region-plan.ts";
 import { byCaller, splitFault } from "../../spec/split-fault.ts";
 import type { StartApplication } from "../application.ts";
-import type { DrillDeps } from "../drill-deps.ts";
-import type { ServiceClient } from "../load/service-client.ts";
 import { commandMsMax, runToEnd } from "../run-commands.ts";
 import type { LiveFault } from "../service/live-report.ts";
 import { replaceInstances, replaceMsMax, untilServing, type ReplaceContext } from "../service/replace-instances.ts";
-import type { FaultLog } from "./fault-log.ts";
+import { injectParts, needsPlacing, placeFault, runNodeStep, type ClusterContext } from "./cluster-steps.ts";
 import { resolveTargets, type ResolvedStep } from "./resolve-targets.ts";
 import type { TrafficReader } from "./traffic-reader.ts";
 
 /** The parts of a running drill that its steps use. */
-export interface StepContext {
-  readonly deps: DrillDeps;
+export interface StepContext extends ClusterContext {
   readonly drill: Drill;
   readonly plan: RegionPlan;
   readonly seed: number;
   readonly checker: ServiceClient;
   readonly traffic: TrafficReader;
-  readonly faults: FaultLog;
   /** The drill's service and its instances, if it has one. */
   readonly deployment: Deployment | undefined;
   readonly evidence: ServiceEvidence | undefined;
@@ -41,14 +39,10 @@ export interface StepContext {
   readonly stepTimes: Map<number, StepTimes>;
   /** Cuts the running steps short, and cancels the others. */
   readonly ending: Ending;
-  /** Reports progress. */
-  emitNote(message: string): void;
   /** Reports progress, and adds the message to the verdict's notes. */
   addNote(message: string): void;
   /** Notes that a template's action is untested, because the cluster has none of its targets. */
   noteEmptyAction(action: string): void;
-  /** Ends the drill without a verdict. */
-  abort(reason: string): void;
   /** Is told when a fault has taken effect. */
   onInjected(): void;
 }
@@ -70,6 +64,10 @@ export async function runSteps(context: StepContext, steps: readonly (DrillStep 
     if (!found.has(action) && drill.template?.skipsEmptyTargets !== true) context.noteEmptyAction(action);
   }
   const began = clock.now();
+  const changes = (drill.nodeSteps ?? []).map(async (step) => {
+    await sleep(clock, step.atMs, ending);
+    if (!ending.isOver) await runNodeStep(context, step);
+  });
   let before: Promise<void> = Promise.resolve();
   await Promise.all(steps.map((step, position) => {
     const resolved = targets[position];
@@ -78,6 +76,7 @@ export async function runSteps(context: StepContext, steps: readonly (DrillStep 
     const ready = atMs === undefined ? before : sleep(clock, began + atMs - clock.now(), ending);
     return (before = ready.then(() => (ending.isOver ? undefined : runStep(context, step, resolved, position))));
   }));
+  await Promise.all(changes);
 }
 
 async function runStep(
@@ -112,19 +111,23 @@ async function inject(context: StepContext, given: InstanceFault, step: DrillSte
   if (context.plan.regions.includes(fault.target ?? "") && /^(kill|stop|restart)$/.test(fault.kind)) {
     await Promise.race([context.traffic.read(), sleep(clock, lastReadMsMax, context.ending)]);
   }
+  const held = onCluster && replacing ? { ...onCluster, forMs: forMs + replaceMsMax(replacing.service) } : onCluster;
+  const placed = held && needsPlacing(context, held) ? await placeFault(context, held) : undefined;
+  if (placed?.error !== undefined) return context.abort(placed.error);
+  const { parts = held ? [held] : [], names = [] } = placed ?? {};
   const began = clock.wallNow();
+  context.observer.watch?.noteAffected(began, names);
   const onService = onInstances && context.deployment?.inject(onInstances);
   const live: LiveFault = { sentence: describeStepFault(fault), since: began, ended: null };
-  if (onCluster !== undefined) context.faults.own(nameOf(onCluster));
-  else context.faults.ofService.push(live);
-  const held = onCluster && replacing ? { ...onCluster, forMs: forMs + replaceMsMax(replacing.service) } : onCluster;
-  const { hasBegun = true, faults = [], problems = [] } = (held && await context.deps.inject(held)) ?? {};
+  for (const part of parts) context.faults.own(nameOf(part));
+  if (onCluster === undefined) context.faults.ofService.push(live);
+  const { hasBegun, faults, problems } = await injectParts(context.deps, parts);
   const injectedAt = clock.wallNow();
   if (!hasBegun) {
     context.abort(problems.join(" "));
     return onService?.end(context.ending);
   }
-  const [processes, instances = []] = [faults.flatMap((begun) => begun.processes), onService?.instances];
+  const [processes, instances = []] = [[...new Set(faults.flatMap((each) => each.processes))], onService?.instances];
   const others = [...processes, ...instances].filter((name) => name !== fault.target);
   context.emitNote(`${description}${others.length === 0 ? "" : ` (${others.join(", ")})`}.`);
   for (const problem of problems) context.addNote(problem);
@@ -142,6 +145,7 @@ async function inject(context: StepContext, given: InstanceFault, step: DrillSte
     fault: description, spec: fault, processes, instances, began, injectedAt, ended, until, isOptional, action,
     ...(replacements && { replacements }),
   });
+  await context.observer.noteHealed(names);
   if (replacing && replacements) await untilServing(replacing, replacements);
 }
 

@@ -1,9 +1,9 @@
 // Reads the body of a request in a drill file: JSON, a form, multipart, GraphQL, text or bytes. No message quotes a
 // value, which may be a credential.
+import type { Fields } from "@azimuth/runs/file/yaml-fields.ts";
 import type { MessageSpec, PartSpec } from "@azimuth/zonal-service/spec.ts";
 import { isObject, numberOf } from "@azimuth/zonal-service/traffic/json.ts";
 import { isMap, isScalar, isSeq, type Node } from "yaml";
-import type { Fields } from "./yaml-fields.ts";
 
 type Body = Pick<MessageSpec, "json" | "body" | "form" | "multipart" | "graphql" | "base64">;
 

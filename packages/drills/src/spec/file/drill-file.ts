@@ -2,38 +2,39 @@
 // docs/reference/drill-files.md describes the format; packages/faults defines the fields of a fault.
 import { findCatalogEntry, seedMax } from "@azimuth/faults/catalog.ts";
 import { isSeed, parseFault } from "@azimuth/faults/parse-fault.ts";
+import { readCluster } from "@azimuth/runs/cluster/cluster-settings.ts";
+import { durationExample } from "@azimuth/runs/file/quantity-fields.ts";
+import {
+  DrillFileError, Fields, readAmount, readBoolean, readCommandLine, readPercent, readText, withoutUndefined,
+} from "@azimuth/runs/file/yaml-fields.ts";
+import { readYamlFile, type FileError } from "@azimuth/runs/file/yaml-file.ts";
+import { readLoad } from "@azimuth/runs/loads/all-loads.ts";
+import { measureNames, readMeasures } from "@azimuth/runs/measures/all-measures.ts";
+import { readBound, refuseUnusedBounds } from "@azimuth/runs/measures/bounds.ts";
 import { isServiceFaultKind, serviceFaultKinds } from "@azimuth/zonal-service/instances/conditions.ts";
 import type { LineCounter, YAMLMap } from "yaml";
 import { parseDuration } from "@azimuth/harness/duration.ts";
-import { isUserAssertion, lastEndMs, type Assertion, type Drill, type DrillStep, type StepFault } from "../drill.ts";
+import {
+  isBound, isUserAssertion, lastEndMs, sweepOf, type Assertion, type Drill, type DrillStep, type StepFault,
+} from "../drill.ts";
 import { parseIgnoreRule, type IgnoreRule } from "../ignore-rules.ts";
 import { assertionAliases, drillAliases } from "../legacy-names.ts";
-import { loadNames } from "../load-names.ts";
-import { readCluster } from "./cluster-fields.ts";
-import { readKvLoad } from "./kv-fields.ts";
 import { readSchedule, type Schedule } from "./node-step-fields.ts";
 import { readRegionFields } from "./region-fields.ts";
 import { readService } from "./service-fields.ts";
 import { readServices } from "./services-fields.ts";
 import { readTraffic } from "./traffic-fields.ts";
 import { readVariantFields } from "./variant-fields.ts";
-import { readVariedDrill } from "./vary-fields.ts";
-import {
-  Fields, DrillFileError, readAmount, readBoolean, readCommandLine, readPercent, readText,
-} from "./yaml-fields.ts";
-import { readYamlFile, type FileError } from "./yaml-file.ts";
+import { readVariedDrill } from "./varied-drill.ts";
 
 export type DrillFile = { readonly kind: "drill"; readonly drill: Drill } | FileError;
 
 const steadyMsDefault = 5_000;
 const recoveryMsDefault = 10_000;
-const durationExample = "a duration like 500ms, 10s or 2min";
 /** The longest drill. A longer one records more requests than can be checked. */
 export const drillMsMax = 3_600_000;
 /** The fields of a step that are not parameters of its fault. */
 const stepFields = ["at", "for", "fault", "rampUp", "rampDown", "if", "optional", "replace"];
-/** The highest rate of a load on a real cluster. */
-export const perSecondMax = 2_000;
 
 export function readDrillFile(text: string): DrillFile {
   return readYamlFile(text, (root, lines) => ({ kind: "drill", drill: readDrillRoot(root, lines) }));
@@ -47,7 +48,10 @@ export function readDrillRoot(root: YAMLMap, lines: LineCounter): Drill {
   }
   const read = (node: YAMLMap): Drill => readDrill(fieldsOf(node), lines);
   const vary = fieldsOf(root).nested("vary");
-  return vary === undefined ? read(root) : readVariedDrill(vary, root, read);
+  const drill = vary === undefined ? read(root) : readVariedDrill(vary, root, read);
+  const bounds = [...drill.assertions, ...drill.serviceAssertions ?? []].filter(isBound);
+  refuseUnusedBounds(fieldsOf(root), bounds, sweepOf(drill));
+  return drill;
 }
 
 function readDrill(fields: Fields, lines: LineCounter): Drill {
@@ -96,12 +100,7 @@ function readExperimentFields(fields: Fields): Pick<Drill, "cluster" | "measures
   const cluster = fields.nested("cluster");
   // `readDrillRoot` has read this field.
   fields.node("vary");
-  return withoutUndefined({ measures: readMeasures(fields), cluster: cluster && readCluster(cluster) });
-}
-
-export function readMeasures(fields: Fields): readonly string[] | undefined {
-  return fields.read("measures", "a list of names, such as [p99Ms]", (value) =>
-    (Array.isArray(value) && value.length > 0 && value.every(readText) ? value as string[] : undefined));
+  return withoutUndefined({ measures: readMeasures(fields, measureNames), cluster: cluster && readCluster(cluster) });
 }
 
 function readChoices(fields: Fields, lines: LineCounter): Pick<Drill, "seed" | "ignore" | "minTimeScale"> {
@@ -116,25 +115,6 @@ function readChoices(fields: Fields, lines: LineCounter): Pick<Drill, "seed" | "
     ignore: ignore.length === 0 ? undefined : ignore,
     minTimeScale: fields.read("minTimeScale", "a number, such as 0.5", readAmount),
   });
-}
-
-/** Leaves out the fields that the file does not have. */
-export function withoutUndefined<Values extends object>(values: Values): Partial<Values> {
-  return Object.fromEntries(Object.entries(values).filter(([, value]) => value !== undefined)) as Partial<Values>;
-}
-
-function readLoad(fields: Fields): Drill["load"] {
-  if (fields.names().includes("kv")) return readKvLoad(fields);
-  const [name = "", ...more] = fields.names().filter((each) => each !== "timeout");
-  if (!(loadNames as readonly string[]).includes(name) || more.length > 0) {
-    throw fields.error(name, `load is one of ${loadNames.join(", ")}, kv with its rate, such as "shop: 20"`);
-  }
-  const perSecond = fields.require(name, `a number per second, up to ${perSecondMax}`, (value) => {
-    const amount = readAmount(value);
-    return amount === undefined || amount === 0 || amount > perSecondMax ? undefined : amount;
-  });
-  const timeoutMs = fields.read("timeout", durationExample, (value) => parseDuration(value) || undefined);
-  return { name, perSecond, ...withoutUndefined({ timeoutMs }) };
 }
 
 function readSteps(list: readonly Fields[]): Schedule {
@@ -240,6 +220,8 @@ const assertionReaders: Readonly<Record<string, (fields: Fields) => Assertion>> 
   lost: (fields) => ({ kind: "lost", requestsMax: fields.require("lost", "a number, such as 0", readAmount) }),
 };
 
+export const assertionNames = Object.keys(assertionReaders);
+
 function readLatency(fields: Fields, name: string): { readonly percentile: number; readonly msMax: number } {
   const [, percentile = "", limit = ""] = /^p(\d{1,2}(?:\.\d+)?) (.+)$/.exec(String(fields.value(name))) ?? [];
   const msMax = parseDuration(limit);
@@ -256,8 +238,12 @@ function readAssertion(fields: Fields): Assertion {
   const names = fields.names();
   const kind = names.find((name) => Object.hasOwn(assertionReaders, name));
   const read = kind === undefined ? undefined : assertionReaders[kind];
+  // `findings` and `amplification` are measures too, if they have a range or a scope.
+  const mayBeBound = kind === undefined || typeof fields.value(kind) === "object" || names.includes("where");
+  const bound = mayBeBound ? readBound(fields, measureNames) : undefined;
+  if (bound !== undefined) return bound;
   if (read === undefined) {
-    const known = Object.keys(assertionReaders).join(", ");
+    const known = `${assertionNames.join(", ")}, or a measure such as p99Ms`;
     throw fields.error(names[0] ?? "", `unknown assertion "${names[0] ?? ""}"; expected one of ${known}`);
   }
   const assertion = read(fields);

@@ -1,8 +1,8 @@
 // Reads `traffic.journeys` of a drill file (docs/reference/journeys.md).
 import { parseDuration } from "@azimuth/harness/duration.ts";
+import { readText, type Fields } from "@azimuth/runs/file/yaml-fields.ts";
 import type { FreshSpec, JourneySpec } from "@azimuth/zonal-service/spec.ts";
 import { readLogin, readRequest, readWeight, requireValues, type RequestContext } from "./request-fields.ts";
-import { readText, type Fields } from "./yaml-fields.ts";
 
 export const journeysMax = 50;
 export const stepsMax = 200;

@@ -1,8 +1,9 @@
 // Reads a list of steps that may also add, drain or lose nodes, such as `{ node: lose, target: node-2 }`. Those steps
 // are no faults, because nothing heals them, so a drill keeps them in a list of their own.
-import { withStartTimes, type Drill, type DrillStep, type NodeStep } from "../drill.ts";
-import { oneOf, quantity } from "./quantity-fields.ts";
-import { readText, type Fields } from "./yaml-fields.ts";
+import type { NodeStep } from "@azimuth/runs/cluster/node-steps.ts";
+import { oneOf, quantity } from "@azimuth/runs/file/quantity-fields.ts";
+import { readText, type Fields } from "@azimuth/runs/file/yaml-fields.ts";
+import { withStartTimes, type Drill, type DrillStep } from "../drill.ts";
 
 export type Schedule = Pick<Drill, "steps" | "nodeSteps">;
 

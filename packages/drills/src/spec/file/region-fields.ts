@@ -1,7 +1,7 @@
 // Reads the fields of a drill file that ask for regions and global tables.
 import { checkRegions, regionsMax } from "@azimuth/regions/region-names.ts";
+import { readText, type Fields } from "@azimuth/runs/file/yaml-fields.ts";
 import type { Drill } from "../drill.ts";
-import { readText, type Fields } from "./yaml-fields.ts";
 
 const consistencies = ["eventual", "strong"] as const;
 

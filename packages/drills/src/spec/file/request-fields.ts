@@ -1,6 +1,7 @@
 // Reads one request of a drill's traffic, and its short form, which the command line takes too
 // (docs/reference/services.md).
 import { isJson } from "@azimuth/harness/data/item.ts";
+import { DrillFileError, readAmount, readBoolean, readText, type Fields } from "@azimuth/runs/file/yaml-fields.ts";
 import { findTargetProblem } from "@azimuth/zonal-service/programs.ts";
 import type { MessageSpec, RequestSpec, ServiceSpec } from "@azimuth/zonal-service/spec.ts";
 import { parseExactly } from "@azimuth/zonal-service/traffic/json.ts";
@@ -10,7 +11,6 @@ import {
 import { isValidSource } from "@azimuth/zonal-service/traffic/responses.ts";
 import { isScalar } from "yaml";
 import { exactValue, readBody, requireQuotes } from "./body-fields.ts";
-import { DrillFileError, readAmount, readBoolean, readText, type Fields } from "./yaml-fields.ts";
 
 type Headers = MessageSpec["headers"];
 

@@ -1,11 +1,11 @@
 // Reads `service` of a drill file (docs/reference/services.md).
 import { parseDuration } from "@azimuth/harness/duration.ts";
 import { stopSignals } from "@azimuth/harness/programs/program.ts";
+import { DrillFileError, readBoolean, readCommandLine, readText, type Fields } from "@azimuth/runs/file/yaml-fields.ts";
 import {
   balancerDefaults, balancerPresets, startupMsDefault, type BalancerSpec, type ServiceSpec,
 } from "@azimuth/zonal-service/spec.ts";
 import { readVariables } from "./variant-fields.ts";
-import { DrillFileError, readBoolean, readCommandLine, readText, type Fields } from "./yaml-fields.ts";
 
 const durationExample = "a duration like 500ms or 2s";
 const intervalMsMin = 100;

@@ -2,10 +2,10 @@
 // (docs/reference/services.md).
 import { defaultZones } from "@azimuth/model/topology.ts";
 import { isRegionName } from "@azimuth/regions/region-names.ts";
+import { DrillFileError, readBoolean, readText, type Fields } from "@azimuth/runs/file/yaml-fields.ts";
 import { findCallProblem, programsMax } from "@azimuth/zonal-service/programs.ts";
 import type { ServiceSpec } from "@azimuth/zonal-service/spec.ts";
 import { readPositiveDuration, readService } from "./service-fields.ts";
-import { DrillFileError, readBoolean, readText, type Fields } from "./yaml-fields.ts";
 
 /** The targets of faults in the cluster have these names. */
 const clusterName = /^((az|node|router|instance)-\d+|console)$/;

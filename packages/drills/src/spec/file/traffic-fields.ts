@@ -1,4 +1,5 @@
 // Reads `traffic` of a drill file (docs/reference/services.md).
+import { readAmount, readCommandLine, readPercent, type Fields } from "@azimuth/runs/file/yaml-fields.ts";
 import {
   allRequestsOf, rateDefault, rateMax, timeoutMsDefault, type GeneratedTraffic, type ServiceSpec,
   type TrafficSpec,
@@ -9,7 +10,6 @@ import {
   findUnknownPlaceholder, readHeaders, readLogin, readRequest, readStatuses, readWeight, requireValues,
 } from "./request-fields.ts";
 import { readPositiveDuration } from "./service-fields.ts";
-import { readAmount, readCommandLine, readPercent, type Fields } from "./yaml-fields.ts";
 
 const requestsMax = 50;
 const timeoutMsMax = 60_000;

@@ -1,12 +1,13 @@
 // Reads `variants` and `repeat` of a drill file. A variant's service, traffic, cluster, load `kv` and steps list only
 // what differs from the drill's, a step from that at the same position, and are validated as a whole.
 import { templateProblem } from "@azimuth/harness/environment/variable-templates.ts";
-import { isScalar, YAMLMap, type LineCounter } from "yaml";
+import { readCluster } from "@azimuth/runs/cluster/cluster-settings.ts";
+import { DrillFileError, Fields, readCommandLine } from "@azimuth/runs/file/yaml-fields.ts";
+import { loadNamedIn } from "@azimuth/runs/loads/all-loads.ts";
+import { readVariants, repeatMax, writtenText } from "@azimuth/runs/sweep/vary-fields.ts";
+import { YAMLMap, type LineCounter } from "yaml";
 import type { Drill, Variant } from "../drill.ts";
-import { loadNames } from "../load-names.ts";
-import { readCluster } from "./cluster-fields.ts";
 import type { Schedule } from "./node-step-fields.ts";
-import { DrillFileError, Fields, readCommandLine, readText } from "./yaml-fields.ts";
 
 /** The readers of the fields that a variant shares with a drill. */
 export interface SharedReaders {
@@ -16,31 +17,12 @@ export interface SharedReaders {
   readSteps(list: readonly Fields[]): Schedule;
 }
 
-export const variantsMax = 8;
-export const repeatMax = 50;
-
 export function readVariantFields(
   drill: Fields, lines: LineCounter, readers: SharedReaders,
 ): Pick<Drill, "variants" | "repeat"> {
   const repeat = drill.whole("repeat", 1, repeatMax);
   if (drill.node("variants") === undefined) return { repeat };
   return { variants: readVariants(drill, (fields, name) => readVariant(name, fields, drill, lines, readers)), repeat };
-}
-
-/** Checks the number and the names of a file's variants, and reads each with `read`. */
-export function readVariants<Read>(drill: Fields, read: (fields: Fields, name: string, node: YAMLMap) => Read): Read[] {
-  const nodes = drill.list("variants");
-  if (nodes.length < 2 || nodes.length > variantsMax) {
-    throw drill.error("variants", `a drill has 2 to ${variantsMax} variants, not ${nodes.length}`);
-  }
-  const names = new Set<string>();
-  return nodes.map((node) => {
-    const fields = drill.member(node, "a variant");
-    const name = fields.require("name", "a string", () => readText(writtenText(fields.node("name"))));
-    if (names.has(name)) throw fields.error("name", `two variants have the name ${JSON.stringify(name)}`);
-    names.add(name);
-    return read(fields, name, node as YAMLMap);
-  });
 }
 
 function readVariant(name: string, fields: Fields, drill: Fields, lines: LineCounter, readers: SharedReaders): Variant {
@@ -50,8 +32,7 @@ function readVariant(name: string, fields: Fields, drill: Fields, lines: LineCou
   const [env, ownLoad, run] = [fields.nested("env"), fields.nested("load"), readCommandLine(fields, "run")];
   const [changes, service, traffic] = [fields.list("steps"), changed("service"), changed("traffic")];
   const cluster = changed("cluster");
-  const namesOtherLoad = loadNames.some((each) => ownLoad?.names().includes(each));
-  const load = drill.nested("load")?.names().includes("kv") && !namesOtherLoad ? changed("load") : ownLoad;
+  const load = changesOptions(drill.nested("load"), ownLoad) ? changed("load") : ownLoad;
   fields.end();
   if (service !== undefined && drill.node("services") !== undefined) {
     throw fields.error("service", 'a variant cannot change "services", but its "env" applies to all of them');
@@ -78,6 +59,12 @@ function readVariant(name: string, fields: Fields, drill: Fields, lines: LineCou
   }
 }
 
+/** Returns whether a variant's load only changes single fields of the drill's. */
+function changesOptions(base: Fields | undefined, own: Fields | undefined): boolean {
+  const [usual, named] = [base, own].map((fields) => fields && loadNamedIn(fields));
+  return usual?.options !== undefined && (named ?? usual) === usual;
+}
+
 function lastLineOf(fields: Fields, lines: LineCounter): number {
   return Math.max(...fields.names().map((name) => lines.linePos((fields.node(name)?.range?.[1] ?? 1) - 1).line));
 }
@@ -101,9 +88,4 @@ export function readVariables(fields: Fields): readonly string[] {
     if (problem !== undefined) throw fields.error(name, problem.replace("--env", "env"));
     return `${name}=${value}`;
   });
-}
-
-/** Returns a scalar as it is written, so that 1.0 and 007 keep their digits. */
-function writtenText(node: unknown): string | undefined {
-  return isScalar(node) ? node.source ?? String(node.value) : undefined;
 }

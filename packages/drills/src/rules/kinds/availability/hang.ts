@@ -3,11 +3,11 @@
 import { durationText } from "@azimuth/harness/duration.ts";
 import { clientDeadlineFix } from "@azimuth/problems/advice/client-settings.ts";
 import { sdkDeadlineFix, transactionTimeoutNote } from "@azimuth/problems/advice/sdk-settings.ts";
+import { percentileOf } from "@azimuth/runs/measures/percentile.ts";
 import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
 import type { Failure } from "../../../measure/failures/failure.ts";
 import { callerOf, limitMsOf, timeoutMsOf, type ProblemEvidence } from "../../../measure/failures/problem-evidence.ts";
 import type { RequestWaits } from "../../../measure/failures/waits.ts";
-import { percentileOf } from "../../../measure/percentile.ts";
 import { durationOf } from "../../../measure/raised-latency.ts";
 import { hasRepeatedCall, isUnanswered, type ComparedSample } from "../../../measure/samples/compared-sample.ts";
 import { deadlineShare } from "../../../spec/thresholds.ts";

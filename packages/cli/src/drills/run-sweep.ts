@@ -1,0 +1,86 @@
+// Runs the points of a sweep on real processes, one at a time, and writes the reports of each run. Comparisons and
+// `azimuth simulate --check` use it.
+import { join } from "node:path";
+import type { DrillVerdict } from "@azimuth/drills/judge/drill-verdict.ts";
+import { failedChecksOf } from "@azimuth/drills/judge/measure-history.ts";
+import { lastEndMs, type Drill } from "@azimuth/drills/spec/drill.ts";
+import type { AnyRun } from "@azimuth/experiments/report/results.ts";
+import type { AnyResult } from "@azimuth/experiments/run/run-result.ts";
+import { visible } from "@azimuth/harness/data/item.ts";
+import { durationText } from "@azimuth/harness/duration.ts";
+import type { ClusterOptions } from "@azimuth/operator/options.ts";
+import { measuredOf } from "@azimuth/runs/measures/measure-record.ts";
+import { planRuns, type PlannedRun } from "@azimuth/runs/sweep/plan-runs.ts";
+import type { CommandContext } from "../context.ts";
+import { withRegionsFor } from "../launcher/drill-regions.ts";
+import { writeReports } from "./report-files.ts";
+import type { RunDrill } from "./run-drill.ts";
+import { removeEarlierRuns, runSeries, type RunNext } from "./run-series.ts";
+
+export interface RealSweep {
+  readonly points: readonly SweepPoint[];
+  readonly repeat: number;
+  readonly seed: number;
+  /** The folder of the reports. */
+  readonly reports: string;
+  /** The start options of the temporary clusters. */
+  readonly options: ClusterOptions;
+  onRun(run: AnyRun, verdict: DrillVerdict): void;
+}
+
+export interface SweepPoint {
+  readonly name: string;
+  readonly drill: Drill;
+  /** The folder for the reports of its runs, from the folder of the sweep's. */
+  readonly folder: string;
+}
+
+/** Returns the reason if the sweep has ended early. */
+export function runSweep(context: CommandContext, command: RunDrill, sweep: RealSweep): Promise<string | undefined> {
+  const { points, options, seed } = sweep;
+  context.print(`${planText(planRuns(sweep), points)} Seed: ${seed}\n`);
+  const drills = points.map(({ drill }) => drill);
+  const [withMostRegions = options] = drills.map((drill) => withRegionsFor(drill, { data: undefined, options }).options)
+    .toSorted((one, other) => (other.regions?.length ?? 0) - (one.regions?.length ?? 0));
+  return runSeries(context, command, { drills, options: withMostRegions }, (run) => runAll(run, sweep));
+}
+
+function planText(planned: readonly PlannedRun[], points: readonly SweepPoint[]): string {
+  const totalMs = planned.map(({ point }) => (points[point] as SweepPoint).drill)
+    .reduce((sum, { steadyMs, steps, recoveryMs }) => sum + steadyMs + lastEndMs(steps) + recoveryMs, 0);
+  const isSingle = planned.length === 1;
+  const place = points.some(({ drill }) => drill.service?.compose !== undefined) ? "the Compose cluster"
+    : isSingle ? "a temporary cluster" : "temporary clusters";
+  const runs = `${planned.length} ${isSingle ? "run" : "runs"} on ${place}`;
+  return `${runs}, for at least ${durationText(totalMs)}.`;
+}
+
+async function runAll(run: RunNext, sweep: RealSweep): Promise<string | undefined> {
+  const { points, reports } = sweep;
+  const planned = planRuns(sweep);
+  for (const [position, { point, repeat, seed }] of planned.entries()) {
+    const { name, drill, folder } = points[point] as SweepPoint;
+    const label = `${position + 1}/${planned.length}  ${visible(name)}, run ${repeat}`;
+    const result = await run(label, { measures: [], ...drill, seed }, resultText);
+    if (result === undefined) return "The comparison was stopped early.";
+    if (position === 0) for (const each of points) removeEarlierRuns(join(reports, each.folder));
+    writeReports(join(reports, folder, `run-${repeat}`), result);
+    sweep.onRun({ point, repeat, seed, ...runResultOf(result), report: `${folder}/run-${repeat}.html` }, result);
+    // An application that cannot start, or a target that does not exist, would fail in the same way again.
+    const wasChecked = result.assertions.length > 0;
+    if (repeat === 1 && !wasChecked) return `The comparison ended, because the first run of ${name} has no verdict.`;
+  }
+  return undefined;
+}
+
+function resultText({ outcome, users, stats: { calls, failed } }: DrillVerdict): string {
+  const counts = users === undefined ? `${calls} calls, ${failed} failed after retries`
+    : `${users.requests} requests of users, ${users.failed} failed`;
+  return `${outcome === "none" ? "no verdict" : outcome}; ${counts}`;
+}
+
+function runResultOf(verdict: DrillVerdict): AnyResult {
+  const { outcome, why, assertions, notes } = verdict;
+  const problems = [...failedChecksOf(verdict).map((name) => `The check "${name}" failed.`), why ?? []].flat();
+  return { outcome, problems, notes, assertions, ...measuredOf(verdict) };
+}

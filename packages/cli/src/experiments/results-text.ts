@@ -1,0 +1,49 @@
+// Writes the results of a sweep for a terminal, whichever engine has run it.
+import { differenceTable } from "@azimuth/experiments/report/real-results.ts";
+import { assertionLines, spreadLegend, spreadTexts, type AnyResults } from "@azimuth/experiments/report/results.ts";
+import { visible } from "@azimuth/harness/data/item.ts";
+import { painter } from "@azimuth/harness/report/terminal-colours.ts";
+import { measures } from "@azimuth/runs/measures/all-measures.ts";
+import type { CommandContext } from "../context.ts";
+import { textTable } from "../text-table.ts";
+
+type Terminal = Pick<CommandContext, "colour">;
+
+const sentencesMax = 8;
+const tones = { passed: "green", failed: "red", none: "yellow" } as const;
+
+export function resultsText(results: AnyResults, lead: readonly string[], context: Terminal): string {
+  const paint = painter(context.colour);
+  const sentences = [...results.problems, ...results.notes];
+  const assertions = assertionLines(results).map((line) => `  ${visible(line)}`);
+  return `${[
+    ...lead.map((line) => visible(line)),
+    "", measuresTable(results, context), "", spreadLegend(results),
+    ...(assertions.length === 0 ? [] : ["", paint("Assertions", "bold"), ...assertions, ""]),
+    ...checkLines(results, context),
+    ...sentences.slice(0, sentencesMax).map((sentence) => paint(visible(sentence), "yellow")),
+    ...(sentences.length > sentencesMax ? [`The report has ${sentences.length - sentencesMax} more notes.`] : []),
+    paint(results.summary, tones[results.outcome]),
+  ].join("\n")}\n`;
+}
+
+export function measuresTable(results: AnyResults, context: Terminal): string {
+  const head = [...results.variables, ...results.measures.map((name) => measures[name].label)];
+  const rows = results.points.map((point) => [
+    ...point.values,
+    ...results.measures.map((name) => spreadTexts(name, point))
+      .map(([centre, range]) => (range === "" ? centre : `${centre} (${range})`)),
+  ]);
+  return tableOf([head, ...rows], context);
+}
+
+function checkLines(results: AnyResults, context: Terminal): readonly string[] {
+  if (results.check === undefined) return [];
+  const limitations = results.check.limitations.map((line) => visible(line));
+  return ["", tableOf(differenceTable(results), context), "", ...limitations];
+}
+
+function tableOf(cells: readonly (readonly string[])[], { colour }: Terminal): string {
+  const [head = [], ...rows] = cells.map((row) => row.map((cell) => visible(cell)));
+  return textTable(head.map((cell) => painter(colour)(cell, "bold")), rows);
+}

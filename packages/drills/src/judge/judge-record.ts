@@ -1,0 +1,105 @@
+// Measures the record of a simulated run, and checks a file's assertions on it with the code that judges a real drill.
+// Beside the file format, it is all that experiments may import from this package.
+import { connectionErrors, type RequestRecord } from "@azimuth/operator/request-record.ts";
+import { tableInputOf, type Tables } from "@azimuth/runs/loads/load.ts";
+import { checkBound, type CheckedAssertion } from "@azimuth/runs/measures/bounds.ts";
+import { measureRecord, type Measured } from "@azimuth/runs/measures/measure-record.ts";
+import type { RecordedAttempt, RecordedRequest } from "@azimuth/runs/record/recorded-request.ts";
+import type { Period, RunRecord } from "@azimuth/runs/record/run-record.ts";
+import { untested } from "../evidence/assertion-result.ts";
+import type { Call } from "../evidence/traffic/calls.ts";
+import { segmentsOf } from "../evidence/traffic/segments.ts";
+import { defineTables } from "../evidence/traffic/table-definitions.ts";
+import { readTraffic } from "../evidence/traffic/traffic.ts";
+import { unseenByClient } from "../evidence/traffic/unanswered-calls.ts";
+import { computeCallStats } from "../measure/calls/call-stats.ts";
+import { isIgnored } from "../measure/findings/group-findings.ts";
+import { measureResilience } from "../measure/resilience/resilience.ts";
+import { timeoutSlackMs } from "../measure/resilience/unanswered-requests.ts";
+import { runDetectors } from "../rules/detectors/detect-findings.ts";
+import { isBound, type Assertion, type Drill } from "../spec/drill.ts";
+import { checkAssertion, type Evidence } from "./assertions.ts";
+import { findingEvidenceOf } from "./finding-evidence.ts";
+import { callEvidenceOf } from "./measure-history.ts";
+
+/** The routers' logs with the bodies of requests, from which findings come. */
+export interface RouterLog {
+  readonly requests: readonly RequestRecord[];
+  /** The periods in which records may be missing. */
+  readonly gaps: readonly Period[];
+  readonly hasDroppedBodies: boolean;
+  readonly tables: Tables;
+}
+
+const simulatedKinds = [
+  "measure", "errors", "latency", "outage", "recovery", "amplification", "timeout", "backlog", "findings", "warnings",
+] as const;
+
+type SimulatedAssertion = Assertion & { readonly kind: (typeof simulatedKinds)[number] };
+
+export function judgeRecord(
+  { assertions, ignore }: Pick<Drill, "assertions" | "ignore">, record: RunRecord, log: RouterLog,
+): { readonly measured: Measured; readonly assertions: readonly CheckedAssertion[] } {
+  const faults = record.steps.filter(({ isFault }) => isFault);
+  const { began, measuredFrom, loadEnded } = record.times;
+  const faultsBegan = record.steps.length === 0 ? loadEnded : measuredFrom;
+  const faultsEnded = Math.max(faultsBegan, ...record.steps.map(({ ended }) => ended));
+  const times = { began, faultsBegan, faultsEnded, ended: loadEnded };
+  const calls = (record.requests ?? []).map(callOf).sort((one, other) => one.began - other.began);
+  // An open-loop load cannot stop, so any fall in its traffic is planned.
+  const stats = computeCallStats(calls, times, [], false);
+  const resilience = measureResilience(calls, times, stats);
+  const seen = { calls, times, stats, resilience, hasFaults: faults.length > 0 };
+  const evidence = { ...seen, ...detectFindings(log, loadEnded, ignore) };
+  const measured = measureRecord({ ...record, calls: callEvidenceOf(seen) });
+  const check = (assertion: Assertion): CheckedAssertion => {
+    if (!canSimulate(assertion)) return untested(assertion.kind, "it needs a real cluster");
+    return isBound(assertion) ? checkBound(assertion, measured) : checkAssertion(assertion, evidence);
+  };
+  return { measured, assertions: assertions.map(check) };
+}
+
+export function canSimulate(assertion: Assertion): assertion is SimulatedAssertion {
+  return simulatedKinds.some((kind) => kind === assertion.kind);
+}
+
+export function needsRouterLog({ kind }: Assertion): boolean {
+  return kind === "findings" || kind === "warnings";
+}
+
+/** Returns a request as the routers' logs would show it. */
+function callOf({ operation, tables, items, began, ended, attempts }: RecordedRequest, number: number): Call {
+  const [client, keys, invocation] = ["load", items.map(({ key }) => key), String(number)];
+  return {
+    client, operation, tables, keys, began, ended,
+    outcome: attempts.at(-1)?.outcome === "completed" ? "completed" : "failed",
+    attempts: attempts.map((attempt, position) => ({
+      client, operation, tables, keys, number, invocation, requestId: invocation, attempt: position + 1,
+      began: attempt.began, ended: attempt.ended, ...unseenByClient, ...responseOf(attempt),
+    })),
+  };
+}
+
+function responseOf({ outcome, began, ended }: RecordedAttempt): Pick<RequestRecord, "status" | "error"> {
+  switch (outcome) {
+    case "completed":
+      return { status: 200, error: null };
+    case "throttled":
+      return { status: 400, error: "ThrottlingException" };
+    case "error":
+      return { status: 500, error: "InternalServerError" };
+    case "timeout":
+      return { status: 0, error: connectionErrors.gaveUp };
+    case "disconnected":
+      return { status: 0, error: ended - began > timeoutSlackMs ? connectionErrors.stillWaiting : null };
+  }
+}
+
+function detectFindings(
+  log: RouterLog, until: number, ignore: Drill["ignore"] = [],
+): Pick<Evidence, "findings" | "warnings" | "analysed" | "unanalysedTables" | "missingAnalysis"> {
+  const tables = defineTables(Object.entries(log.tables).map(([name, keys]) => tableInputOf(name, keys)));
+  const segments = segmentsOf(log.requests, log.gaps).map((segment) => readTraffic(segment, tables, until));
+  const found = runDetectors(segments, () => {}).filter((finding) => !isIgnored(finding, ignore));
+  return findingEvidenceOf(segments, log, found);
+}

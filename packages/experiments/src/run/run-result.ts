@@ -1,0 +1,57 @@
+// The evidence of one run, and the result that is derived from it. All times of a record are virtual milliseconds since
+// the start of the cluster; those of a result count from the start of the load.
+import type { ClusterEvent } from "@azimuth/cluster/events/cluster-event.ts";
+import type { RouterLog } from "@azimuth/drills/judge/judge-record.ts";
+import type { LoadAudit } from "@azimuth/runs/loads/load.ts";
+import type { CheckedAssertion } from "@azimuth/runs/measures/bounds.ts";
+import type { Measured } from "@azimuth/runs/measures/measure-record.ts";
+import type { Evidence, RunRecord, Sample } from "@azimuth/runs/record/run-record.ts";
+
+/** The record with the evidence that every simulation has, and what its checks need. */
+export type SimulatedRun = RunRecord & Pick<Evidence, "requests" | "partitions" | "events"> & {
+  readonly stepProblems: readonly string[];
+  /** The events of the whole cluster. */
+  readonly allEvents: readonly ClusterEvent[];
+  readonly hasControlQuorum: boolean;
+  readonly routerLog: RouterLog;
+  /** Undefined without a load. */
+  readonly audit: LoadAudit | undefined;
+};
+
+/** What the results of all engines have. */
+export interface AnyResult extends Measured {
+  /** "none" means that a step or a check could not be performed. */
+  readonly outcome: "passed" | "failed" | "none";
+  /** A sentence for each reason why the run has not passed. */
+  readonly problems: readonly string[];
+  /** Sentences that explain missing values. */
+  readonly notes: readonly string[];
+  readonly assertions: readonly CheckedAssertion[];
+  /** The path of a real run's own HTML report, from the folder of the sweep's. */
+  readonly report?: string;
+}
+
+export interface RunResult extends AnyResult {
+  /** The number of written keys that were read back. */
+  readonly checkedKeys: number;
+  readonly durationMs: number;
+  readonly steps: readonly { readonly description: string; readonly beganMs: number; readonly endedMs: number }[];
+  readonly events: readonly { readonly atMs: number; readonly kind: string; readonly sentence: string }[];
+  /** The number of further events. */
+  readonly omittedEvents: number;
+  readonly series: readonly Interval[];
+}
+
+/** One interval of a run's time series. A request counts where it ended, and the partitions by their maximum. */
+export interface Interval extends Omit<Sample, "at"> {
+  readonly fromMs: number;
+  /** The requests that began in the interval. */
+  readonly offered: number;
+  readonly succeeded: number;
+  readonly failed: number;
+  readonly retries: number;
+  readonly throttled: number;
+  readonly stale: number;
+  readonly p50Ms: number | null;
+  readonly p99Ms: number | null;
+}

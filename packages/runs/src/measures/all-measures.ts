@@ -1,0 +1,24 @@
+// The table of all measures. Their names are the columns of CSV files, and the values of `measures` and the names of
+// assertions in a file.
+import { readText, type Fields } from "../file/yaml-fields.ts";
+import { capacityMeasures } from "./capacity-measures.ts";
+import { clusterMeasures } from "./cluster-measures.ts";
+import { requestMeasures } from "./request-measures.ts";
+import { verdictMeasures } from "./verdict-measures.ts";
+
+export const measures = { ...requestMeasures, ...clusterMeasures, ...verdictMeasures, ...capacityMeasures };
+
+export type MeasureName = keyof typeof measures;
+
+/** The measures of a real or simulated cluster. */
+export const measureNames = (Object.keys(measures) as MeasureName[]).filter((name) => "of" in measures[name]);
+export const capacityMeasureNames = Object.keys(capacityMeasures) as readonly MeasureName[];
+
+/** Reads the field `measures` of a file. `known` are the measures of its model. */
+export function readMeasures(fields: Fields, known: readonly MeasureName[]): readonly MeasureName[] | undefined {
+  const names = fields.read("measures", "a list of names, such as [p99Ms]", (value) =>
+    (Array.isArray(value) && value.length > 0 && value.every(readText) ? value as MeasureName[] : undefined));
+  const unknown = names?.find((name) => !known.includes(name));
+  if (unknown === undefined) return names && [...new Set(names)];
+  throw fields.error("measures", `there is no measure "${unknown}"; there are ${known.join(", ")}`);
+}

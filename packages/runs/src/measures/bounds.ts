@@ -1,0 +1,88 @@
+// Reads and checks the assertions that bound a measure, such as `failoverMs: 1s`, for all engines.
+import { isMap } from "yaml";
+import { fieldReader, quantity, type FieldReader } from "../file/quantity-fields.ts";
+import { readAmount, readShare, withoutUndefined, type Fields } from "../file/yaml-fields.ts";
+import { appliesTo, type Sweep } from "../sweep/plan-runs.ts";
+import { writtenText } from "../sweep/vary-fields.ts";
+import { measures, type MeasureName } from "./all-measures.ts";
+import { measuredText, type Measured } from "./measure-record.ts";
+import { never } from "./measure.ts";
+import { multipleOf, type Unit } from "./units.ts";
+
+export interface Bound {
+  readonly kind: "measure";
+  readonly measure: MeasureName;
+  readonly min?: number | undefined;
+  readonly max?: number | undefined;
+  /** The values of varied fields to which it is restricted, as written in the file. */
+  readonly where?: Readonly<Record<string, string>>;
+}
+
+export interface CheckedAssertion {
+  readonly name: string;
+  readonly result: "passed" | "failed" | "untested";
+  /** The measured value, or the reason why there is none. */
+  readonly actual: string;
+}
+
+export const limitReaders: Readonly<Record<Unit, FieldReader<number>>> = {
+  ms: quantity("time", "0ms", "365d"),
+  bytes: quantity("size", "0B", "1000TB"),
+  percent: fieldReader("a percentage like 99.9%", { type: ["string", "number"] }, readShare),
+  number: fieldReader("a number", { type: "number", minimum: 0 }, readAmount),
+  dollars: fieldReader("a number of dollars", { type: "number", minimum: 0 }, readAmount),
+};
+
+/** Returns undefined if the assertion names none of the known measures. */
+export function readBound(fields: Fields, known: readonly MeasureName[]): Bound | undefined {
+  const measure = known.find((name) => fields.names().includes(name));
+  if (measure === undefined) return undefined;
+  const { min, max } = readLimits(fields, measure);
+  if ((min ?? max) === undefined) throw fields.error(measure, `${measure} needs a limit, or "min" or "max"`);
+  if ((min ?? 0) > (max ?? Infinity)) throw fields.error(measure, `the "min" of ${measure} is above its "max"`);
+  const scope = fields.nested("where");
+  const where = scope && Object.fromEntries(scope.names().map((name) =>
+    [name, scope.require(name, "one of its varied values", () => writtenText(scope.node(name)))]));
+  fields.end();
+  return { kind: "measure", measure, ...withoutUndefined({ min, max }), ...(where && { where }) };
+}
+
+function readLimits(fields: Fields, measure: MeasureName): Pick<Bound, "min" | "max"> {
+  const { unit, isHigherBetter } = measures[measure];
+  const read = limitReaders[unit];
+  if (!isMap(fields.node(measure))) return { [isHigherBetter ? "min" : "max"]: read(fields, measure) };
+  const range = fields.member(fields.node(measure), measure);
+  const limits = { min: read(range, "min"), max: read(range, "max") };
+  range.end();
+  return limits;
+}
+
+/** Throws for a bound that no run of the file would check. */
+export function refuseUnusedBounds(file: Fields, bounds: readonly Bound[], { variables, points }: Sweep): void {
+  const unused = bounds.find((bound) => !points.some(({ values }) => appliesTo(bound, variables, values)));
+  if (unused === undefined) return;
+  throw file.error("assertions",
+    `the "where" of ${unused.measure} matches no run; it takes fields and values as in "vary", or "variant: NAME"`);
+}
+
+export function checkBound(bound: Bound, run: Measured): CheckedAssertion {
+  const { measure, min, max } = bound;
+  const limits = Object.entries({ "at least": min, "at most": max })
+    .flatMap(([words, limit]) => (limit === undefined ? [] : `${words} ${limitText(measures[measure].unit, limit)}`));
+  const name = `${measure} is ${limits.join(" and ")}`;
+  return { name, result: resultOfBound(bound, run), actual: measuredText(measure, run) };
+}
+
+/** Unlike a measured value, a limit keeps its digits. */
+function limitText(unit: Unit, limit: number): string {
+  const { size, suffix } = multipleOf(unit, limit);
+  return `${Number((limit / size).toPrecision(8))}${suffix}`;
+}
+
+function resultOfBound({ measure, min = 0, max = Infinity }: Bound, run: Measured): CheckedAssertion["result"] {
+  const value = run.never.includes(measure) ? never : run.measures[measure] ?? null;
+  if (value === null) return "untested";
+  if (value > max) return "failed";
+  if (run.atLeast.includes(measure) && (max < Infinity || value < min)) return "untested";
+  return value < min ? "failed" : "passed";
+}

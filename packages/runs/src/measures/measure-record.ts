@@ -1,0 +1,82 @@
+// Computes all measures from the record of a run, and says why one has no value.
+import { rounded, type ModelRecord } from "../record/model-record.ts";
+import type { RecordedRequest } from "../record/recorded-request.ts";
+import { evidenceTexts, type Evidence, type RunRecord, type Schedule } from "../record/run-record.ts";
+import { capacityMeasureNames, measureNames, measures, type MeasureName } from "./all-measures.ts";
+import { begunIn, roundedValue } from "./arithmetic.ts";
+import { never, type PeriodName } from "./measure.ts";
+import { valueText } from "./units.ts";
+
+export interface Measured {
+  /** A value is null if the measure does not apply to the run, or is in `never` or `unmeasured`. */
+  readonly measures: Readonly<Partial<Record<MeasureName, number | null>>>;
+  /** The times whose end had not come when the run ended. */
+  readonly never: readonly MeasureName[];
+  /** The measures whose true value may be higher. */
+  readonly atLeast: readonly MeasureName[];
+  /** The evidence that the run lacks, for each measure that it cannot compute. */
+  readonly unmeasured: Readonly<Partial<Record<MeasureName, string>>>;
+}
+
+/** The measures of a run that ended early. */
+export const nothingMeasured: Measured = fromValues(measureNames.map((name) => [name, null]));
+
+export function measureRecord(record: RunRecord): Measured {
+  const requestsByPeriod = divideRequests(record);
+  const unmeasured: Partial<Record<MeasureName, string>> = {};
+  const atLeast: MeasureName[] = [];
+  const values = measureNames.map((name) => {
+    const measure = measures[name];
+    const missing = measure.needs.findLast((evidence) => record[evidence] === undefined);
+    if (missing !== undefined) {
+      unmeasured[name] = evidenceTexts[missing];
+      return [name, null] as const;
+    }
+    const own = { ...record, requests: requestsByPeriod[measure.period] } as Schedule & Evidence;
+    if (measure.isLowerBound?.(own)) atLeast.push(name);
+    return [name, roundedValue(measure.of?.(own) ?? null)] as const;
+  });
+  return { ...fromValues(values), atLeast, unmeasured };
+}
+
+export function measureModelRecord(record: ModelRecord): Measured {
+  return fromValues(capacityMeasureNames.map((name) => {
+    const value = measures[name].ofModel?.(record) ?? null;
+    return [name, value === null ? null : rounded(value)];
+  }));
+}
+
+function divideRequests({ requests = [], times, steps }: RunRecord): Record<PeriodName, readonly RecordedRequest[]> {
+  return {
+    steady: requests.filter(({ ended }) => ended < times.measuredFrom),
+    measured: requests.filter(({ ended }) => ended >= times.measuredFrom),
+    faults: begunIn(requests, steps.filter(({ isFault }) => isFault)),
+    run: requests,
+    end: [],
+  };
+}
+
+/** JSON has no infinity, so `never` becomes a list of names. */
+function fromValues(values: readonly (readonly [MeasureName, number | null])[]): Measured {
+  return {
+    measures: Object.fromEntries(values.map(([name, value]) => [name, Number.isFinite(value) ? value : null])),
+    never: values.filter(([, value]) => value === never).map(([name]) => name),
+    atLeast: [],
+    unmeasured: {},
+  };
+}
+
+/** Returns a measure's value with its unit, or a clause on why it has none. */
+export function measuredText(name: MeasureName, run: Partial<Measured>): string {
+  const [value, lacking] = [run.measures?.[name] ?? null, run.unmeasured?.[name]];
+  if (lacking !== undefined) return `its measurement needs ${lacking}`;
+  if (run.never?.includes(name)) return "it had not ended with the run";
+  if (value === null) return "it has no value in this run";
+  return `${run.atLeast?.includes(name) ? "at least " : ""}${valueText(measures[name].unit, value)}`;
+}
+
+/** Returns only the measures of a run, which may have none. */
+export function measuredOf(run: Partial<Measured>): Measured {
+  const all = { ...nothingMeasured, ...run };
+  return { measures: all.measures, never: all.never, atLeast: all.atLeast, unmeasured: all.unmeasured };
+}

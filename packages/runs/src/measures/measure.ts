@@ -1,0 +1,36 @@
+// The declaration of a measure. Files, assertions, reports, the editors' schema and the manual all derive from it.
+import type { ModelRecord } from "../record/model-record.ts";
+import type { Evidence, Schedule } from "../record/run-record.ts";
+import type { Unit } from "./units.ts";
+
+export interface Measure<Needed extends keyof Evidence = keyof Evidence> {
+  readonly label: string;
+  readonly unit: Unit;
+  /** The definition, as a noun phrase. */
+  readonly meaning: string;
+  /** The time that it covers. `of` receives only the requests of that time. */
+  readonly period: PeriodName;
+  /** The evidence without which a run names the measure as not computed. */
+  readonly needs: readonly Needed[];
+  /** Returns null if it does not apply to the run, and `never` if its end did not come. Absent if no cluster has it. */
+  of?(record: Schedule & Pick<Evidence, Needed>): number | null;
+  /** Does the same for the capacity model. Absent if that lacks the measure. */
+  ofModel?(record: ModelRecord): number | null;
+  /** Returns whether the true value may be higher. */
+  isLowerBound?(record: Schedule & Pick<Evidence, Needed>): boolean;
+  /** Whether an assertion with a single value gives its minimum instead of its maximum. */
+  readonly isHigherBetter?: true;
+  /** Whether the runs are summarized by their mean instead of their median. */
+  readonly usesMean?: true;
+  readonly isLatency?: true;
+}
+
+export type PeriodName = "steady" | "measured" | "faults" | "run" | "end";
+
+/** The time until something that had not happened when the run ended. */
+export const never = Infinity;
+
+/** Lets the type check confirm that a measure uses only the evidence that it declares. */
+export function defineMeasure<Needed extends keyof Evidence = never>(measure: Measure<Needed>): Measure {
+  return measure;
+}

@@ -61,7 +61,7 @@ export const areas: Readonly<Record<AreaName, Area>> = {
     affects: ["search", "drills", "exercises", "commands", "clients", "package"],
   },
   drills: {
-    sources: [...folders("packages", "drills", "zonal-service", "cli/src/drills"), "deploy/compose/"],
+    sources: [...folders("packages", "drills", "runs", "zonal-service", "cli/src/drills"), "deploy/compose/"],
     tests: [
       "test/drills/", "test/upgrade/683bcd34/drills.", "test/compose/check-experiments.ts", "test/compose/project/",
       ...folders("test/upgrade", "d0f350f3", "7367380e", "00d26476"),
@@ -70,8 +70,11 @@ export const areas: Readonly<Record<AreaName, Area>> = {
     affects: ["examples", "console", "exercises", "experiments"],
   },
   experiments: {
-    sources: [...folders("packages", "experiments", "cli/src/experiments"), "drills/experiments/"],
-    tests: ["test/simulation/experiments.", "test/drills/experiment-file.", "packages/cli/test/simulate."],
+    sources: [...folders("packages", "experiments", "cli/src/experiments"), "drills/experiments/", "drill.schema.json"],
+    tests: [
+      ...inside("test/simulation", "experiments.", "built-ins"), "test/drills/experiment-file.",
+      "packages/cli/test/simulate.",
+    ],
     affects: ["console", "package"],
   },
   settings: {

@@ -29,6 +29,18 @@ for (const [mild, severe] of pairs) {
   });
 }
 
+for (const ms of [40, 300, 400]) {
+  test(`a node that is ${ms} ms away completes the quorum when another dies, and stays degraded`, async () => {
+    const cluster = await startFaultyCluster("distant quorum");
+    await cluster.wait(5000);
+    cluster.inject({ kind: "delay", ms, target: "node-3" });
+    await cluster.wait(8000);
+    cluster.inject({ kind: "kill", target: "node-2" });
+    assert.deepEqual((await cluster.load(20_000)).filter(({ atMs, isOk }) => atMs >= 5000 && !isOk), []);
+    assert.deepEqual([cluster.degraded(), cluster.ledBy("node-1") > 0], [["node-3 slow-network"], true]);
+  });
+}
+
 for (const kind of ["pause", "kill", "cut"]) {
   test(`after its second ${kind} a node leads nothing, until it has stayed for twice as long`, async () => {
     const cluster = await startFaultyCluster("absences");

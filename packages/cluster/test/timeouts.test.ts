@@ -14,19 +14,22 @@ const read = { kind: "point-read", operation: "GetItem", tableId: 1, position, c
 const scan = { kind: "range-read", operation: "Scan", tableId: 1, start: new Uint8Array(0), consistent: false } as never;
 
 /** The nodes respond after these delays. */
-function setUp(delaysMs: readonly number[], status = "ok") {
+function setUp(delaysMs: readonly number[], status: string | readonly string[] = "ok") {
   const clock = new ManualClock();
   const random = createSeededRandom(1);
   const sent: (RequestMessage & { to: string; at: number })[] = [];
   const send = (to: string, request: RequestMessage) => {
     sent.push({ ...request, to, at: clock.now() });
-    const response = { kind: "response", id: request.id, status, body: encodeBody({}), replica: 0, leads: true } as const;
+    const own = typeof status === "string" ? status : status[Number(to) - 1]!;
+    const body = own === "ok" ? encodeBody({}) : new Uint8Array(0);
+    const response = { kind: "response", id: request.id, status: own, body, replica: 0, leads: true } as const;
     clock.after(delaysMs[Number(to) - 1]!, () => requester.handleResponse(to, response));
   };
   const requester = createRequester({ clock, random, transport: { send } as never });
+  const record = { partition: 3, epoch: 1, voters: [4097, 4098, 4099] };
   const follower = {
     table: () => undefined, node: (node: number) => ({ name: String(node), zone: `az-${node}` }),
-    partitionFor: () => ({ partition: 3, epoch: 1, voters: [4097, 4098, 4099] }),
+    partitionFor: () => record, group: () => record,
   } as never;
   const dispatcher = createDispatcher({ clock, random, requester, follower, zone: "az-1", refreshMap: (done) => done() });
   const results: DispatchResult[] = [];
@@ -34,6 +37,7 @@ function setUp(delaysMs: readonly number[], status = "ok") {
   return {
     clock, sent, results,
     read: (more = {}) => dispatcher.read(read, position.token, { ...context, ...more }, (result) => results.push(result)),
+    batch: () => dispatcher.batch({ partition: 3, method: "index", body: encodeBody({}) }, Infinity, (result) => results.push(result)),
     scan: () => dispatcher.read(scan, position.token, { ...context, expectedBytes: 1 << 20 }, (result) => results.push(result)),
     write: (operation = "PutItem") =>
       dispatcher.write({ kind: "write", operation, tableId: 1, position } as never, context, (result) => results.push(result)),
@@ -77,6 +81,15 @@ test("the steps that end a transaction have no deadline", () => {
   for (const operation of ["TransactionPrepare", "TransactionCommit", "TransactionAbort", "Ledger"]) write(operation);
   assert.deepEqual(sent.map(({ timeoutMs }) => timeoutMs), [5000, undefined, undefined, undefined]);
 });
+
+for (const [statuses, kind] of [[["wrong-epoch", "ok", "ok"], "ok"], ["wrong-epoch", "gone"]] as const) {
+  test(`a batch for the map's epoch ends as ${kind} if the replicas respond ${String(statuses)}`, () => {
+    const cluster = setUp([1, 1, 1], statuses);
+    cluster.batch();
+    cluster.clock.advance(100);
+    assert.deepEqual(cluster.results.map((result) => result.kind), [kind]);
+  });
+}
 
 test("a read is not retried for a client that has gone", () => {
   const cluster = setUp([60_000, 1, 1]);

@@ -38,7 +38,10 @@ export function becomeCandidate(core: RaftCore): void {
  */
 export function becomeLeader(core: RaftCore): void {
   assert(core.role === "candidate", "only a candidate becomes leader");
+  const { electionElapsed: votingTicks, options } = core;
   reset(core, core.term);
+  // The first responses take as long as the votes did. If that was long, the first check of the quorum waits for them.
+  if (votingTicks >= options.electionTimeoutTicks - 1) core.electionElapsed = -votingTicks;
   core.role = "leader";
   core.leader = core.id;
   core.electionEnded();

@@ -411,7 +411,7 @@ class Delivery {
       probe("a router heard of a split from a replica");
       if (this.#atLeader) this.#leaders.set(split.child, node);
     }
-    if (this.#isBatch) return this.#endBatch(hasLearned);
+    if (this.#isBatch) return this.#endBatch(partition, hasLearned);
     const now = this.#find();
     const isCorrected = now !== undefined && now.epoch > partition.epoch && ++this.#corrections <= quickCorrectionsMax;
     if (isCorrected) this.attempt();
@@ -419,9 +419,15 @@ class Delivery {
   }
 
   /** Fails a batch, once there is a new map by which its sender can regroup it. */
-  #endBatch(hasNewMap: boolean): void {
-    if (hasNewMap) this.#done({ kind: "gone" });
-    else this.#deps.refreshMap(() => this.#done({ kind: "gone" }));
+  #endBatch({ partition, epoch, voters }: PartitionRecord, hasNewMap: boolean): void {
+    if (hasNewMap) return this.#done({ kind: "gone" });
+    this.#deps.refreshMap(() => {
+      if (this.#find()?.epoch !== epoch) return this.#done({ kind: "gone" });
+      // The replica may be behind the map. With a stalled disk it stays so, and a new batch would begin there again.
+      const wasLeader = this.#leaders.delete(partition);
+      if (wasLeader || ++this.#turn >= voters.length) this.#done({ kind: "gone" });
+      else this.attempt();
+    });
   }
 
   #misdirected(partition: PartitionRecord): void {

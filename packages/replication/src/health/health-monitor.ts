@@ -177,7 +177,8 @@ export class HealthMonitor {
     const measure = this.degradation === undefined ? "lastingMs" : "repeatedMs";
     const own = { syncMs: this.syncs.delays[measure], roundTripMs: lowerMedian(links.map((link) => link[measure])) };
     // A silent peer counts against a degradation, but not in favour of a recovery.
-    const evidence = this.#findEvidence(own, samples, this.degradation === undefined ? peerCount : samples.length);
+    const evidence = this.#findEvidence(own, samples, this.degradation === undefined ? peerCount : samples.length)
+      ?? this.#continuedEvidence(own, samples);
     this.#evidenceMs = evidence?.ms ?? 0;
     if (evidence === undefined) this.#noteNoEvidence();
     else this.#becomeDegraded(evidence);
@@ -232,6 +233,16 @@ export class HealthMonitor {
       ? compare("stalled-disk", this.syncs.delays.recentMs, "syncMs")
       : compare("slow-disk", own.syncMs, "syncMs");
     return disk ?? compare("slow-network", own.roundTripMs, "roundTripMs");
+  }
+
+  /** While another node is faulty too, a degraded one is compared with what its peers took before. */
+  #continuedEvidence(own: OwnDelays, peers: readonly HealthSample[]): Degradation | undefined {
+    const { degradation } = this;
+    const isOnlyFault = peers.filter(({ isDegraded }) => !isDegraded).length === this.#deps.peers().size;
+    if (degradation === undefined || isOnlyFault) return undefined;
+    const ms = degradation.cause === "slow-network" ? own.roundTripMs : own.syncMs;
+    const isExplained = ms <= turnsPerDelay * this.#eventLoop.lastingMs;
+    return isMuchLonger(ms, degradation.peersMs) && !isExplained ? { ...degradation, ms: Math.round(ms) } : undefined;
   }
 
   #becomeDegraded(evidence: Degradation): void {

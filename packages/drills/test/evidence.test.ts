@@ -19,7 +19,7 @@ const Table = {
   KeySchema: [{ AttributeName: "id", KeyType: "HASH" }],
 };
 
-function verdictOf(passed: readonly Passed[], { missed = 0, ignore = [] as NonNullable<Drill["ignore"]> } = {}) {
+function verdictOf(passed: readonly Passed[], { missed = 0, ignore = [] as NonNullable<Drill["ignore"]>, bounds = [] as Drill["assertions"] } = {}) {
   const clock = new ManualClock();
   const unread = passed.flat();
   const ended = Math.max(...unread.map((each) => each.ended));
@@ -31,7 +31,7 @@ function verdictOf(passed: readonly Passed[], { missed = 0, ignore = [] as NonNu
   } as unknown as DrillDeps;
   const drill: Drill = {
     name: "test", description: "", load: undefined, steadyMs: 0, steps: [], recoveryMs: 0, ignore,
-    assertions: [{ kind: "errors", percentMax: 0 }, { kind: "findings", max: 0 }],
+    assertions: [{ kind: "errors", percentMax: 0 }, { kind: "findings", max: 0 }, ...bounds],
   };
   return collectHistory(deps, {
     drill, seed: 1, faults: [], application: null,
@@ -105,4 +105,11 @@ test("the items of a request for several tables are read back from each table th
   assert.deepEqual(reads.sort(), ["Numbers 1", "Others a", "Things a"]);
   const many = Array.from({ length: itemsMax + 1 }, (_, at) => written(`{"id":{"N":"${at}"}}`));
   assert.match((await readWrittenItems(client, many, tables, 0)).gaps.join(), /^1 of the items were not read back/);
+});
+
+test("a bound on a measure is untested where the assertion on the same quantity is", async () => {
+  const bounds = [{ kind: "measure", measure: "findings", max: 0 }, { kind: "measure", measure: "outageMs", max: 1_000 }] as const;
+  const resultsOf = async (only: RequestRecord) => (await verdictOf([only], { bounds })).assertions.slice(2).map(({ result }) => result);
+  assert.deepEqual(await resultsOf(request(0, "PutItem", put(1))), ["passed", "passed"]);
+  assert.deepEqual(await resultsOf(request(0, "ListTables", {}, { tables: [] })), ["untested", "untested"]);
 });

@@ -35,6 +35,7 @@ import { injectedEffect } from "../spec/legacy-names.ts";
 import { cutOffMs } from "../spec/thresholds.ts";
 import { findMissingEvidence } from "./all/situations.ts";
 import { checkExit, type Evidence } from "./assertions.ts";
+import type { BoundEvidence } from "./confirm-bound.ts";
 import type { DrillVerdict, InjectedFault } from "./drill-verdict.ts";
 import { blameMachine, describeDroppedOfCalls, judgeCallAssertion } from "./excuse-overload.ts";
 import { findingEvidenceOf } from "./finding-evidence.ts";
@@ -81,7 +82,7 @@ export function buildVerdict(history: History): DrillVerdict {
   const results = { assertions: [...users?.assertions ?? [], ...examination.assertions], findings, guarantees };
   const found = users && run.why === undefined ? checkRules(users.evidence, results) : [];
   const capacity = knownCapacity(run);
-  const { assertions, ...measures } = withMeasures(run, examination === unexamined ? undefined : calls, {
+  const { assertions, ...measures } = withMeasures(run, examination.boundEvidence, {
     ...results, stats, resilience, times, capacity, faults: run.faults, users: users?.summary,
     assertions: [...results.assertions, ...failuresFor(found, results)],
   });
@@ -184,6 +185,7 @@ interface Examination extends Pick<DrillVerdict, "findings" | "warnings" | "guar
   /** The reason if the machine's load explains a failed assertion. */
   readonly overload?: string | undefined;
   readonly regions?: DrillVerdict["regions"] | undefined;
+  readonly boundEvidence?: BoundEvidence;
 }
 
 interface Recorded {
@@ -200,7 +202,7 @@ const unexamined: Examination =
 
 function examine(
   { drill, log, layout, descriptions, undescribed, faults, audit, application, alarms = [], untestedActions = [],
-    service, overloads }: History,
+    service, overloads, observed }: History,
   { readBack, regional, regionOutages, users, tolerate }: Recorded,
   seen: Pick<Evidence, "calls" | "stats" | "resilience" | "times" | "unrecorded">,
 ): Examination {
@@ -258,6 +260,7 @@ function examine(
     findings: withExamples(evidence.findings), warnings: withExamples(evidence.warnings), assertions,
     guarantees: [...checkGuarantees(segments, traffic.clockErrorMs), ...regions?.guarantees ?? []],
     regions: regions?.summary, overload: describeDroppedOfCalls(dropped),
+    boundEvidence: { ofCalls: evidence, ofUsers: users?.userEvidence, hasOwnRequests: !!observed?.requests },
     touched: faults.map((fault) => countTouched(fault, effects)),
     untested: [findUncheckedPeriod(seen.calls.filter(reachedRouter), watched, seen.times) ?? []].flat(),
     notes: [

@@ -27,7 +27,7 @@ import { checkRoutes } from "./check-routes.ts";
 import { describeDropped, judgeAssertion } from "./excuse-overload.ts";
 import { fixedEndpointText } from "./fixed-endpoint.ts";
 import { noVerdict, untestedChecks, type Check } from "./outcome.ts";
-import { checkRouteFindings } from "./user-assertions.ts";
+import { checkRouteFindings, type UserEvidence } from "./user-assertions.ts";
 
 export interface UsersInput {
   readonly drill: Drill;
@@ -44,6 +44,7 @@ export interface UsersInput {
 }
 
 export interface UsersJudgment {
+  readonly userEvidence: UserEvidence;
   readonly summary: UsersSummary;
   readonly assertions: readonly AssertionResult[];
   /** For each fault, the users' requests that it affected through an instance or a command. */
@@ -100,7 +101,7 @@ export function judgeUsers(given: UsersInput): UsersJudgment {
   };
   const { context, symptoms } = routes;
   return {
-    hasCallsBetweenPrograms, summary, requests, overload, symptoms,
+    hasCallsBetweenPrograms, summary, requests, overload, symptoms, userEvidence: evidence,
     evidence: { drill, record, faults, users: summary, context, groups, describe, checkedInstances },
     assertions: [
       ...judged.map(({ result }) => result), ...checkRouteFindings(users, drill.assertions),

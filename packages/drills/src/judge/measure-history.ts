@@ -12,6 +12,7 @@ import type { History } from "../evidence/history.ts";
 import { isFailure, isThrottled, type Call } from "../evidence/traffic/calls.ts";
 import { connectionErrors, type RequestRecord } from "@azimuth/operator/request-record.ts";
 import { isBound, isMeasured } from "../spec/drill.ts";
+import { confirmBound, type BoundEvidence } from "./confirm-bound.ts";
 import type { DrillVerdict } from "./drill-verdict.ts";
 
 /** The parts of a verdict that measures use. */
@@ -22,14 +23,15 @@ interface Checked
   readonly capacity?: DrillVerdict["capacity"] | undefined;
 }
 
-/** Returns the measures, and all assertions with those on measures last. An unchecked drill has no `calls`. */
+/** Returns the measures, and all assertions with those on measures last. An unchecked drill has no `evidence`. */
 export function withMeasures(
-  history: History, calls: readonly Call[] | undefined, checked: Checked,
+  history: History, evidence: BoundEvidence | undefined, checked: Checked,
 ): Partial<Measured> & Pick<DrillVerdict, "assertions"> {
   const { assertions } = checked;
-  if (calls === undefined || !isMeasured(history.drill)) return { assertions };
-  const measured = measureRecord({ ...recordOf(history, calls), ...verdictEvidenceOf(checked) });
-  const bounds = history.drill.assertions.filter(isBound).map((bound) => checkBound(bound, measured));
+  if (evidence === undefined || !isMeasured(history.drill)) return { assertions };
+  const measured = measureRecord({ ...recordOf(history, evidence.ofCalls.calls), ...verdictEvidenceOf(checked) });
+  const bounds = history.drill.assertions.filter(isBound)
+    .map((bound) => confirmBound(bound, checkBound(bound, measured), evidence));
   return { ...measured, assertions: [...assertions, ...bounds] };
 }
 

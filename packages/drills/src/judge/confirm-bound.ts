@@ -1,0 +1,47 @@
+// Keeps a bound on a measure from passing on incomplete evidence. A measure counts only what was recorded, whereas the
+// drill's assertion on the same quantity also knows what is missing, such as the calls while no router ran.
+import type { Bound } from "@azimuth/runs/measures/bounds.ts";
+import type { AssertionResult } from "../evidence/assertion-result.ts";
+import { isUserAssertion, type UserAssertion } from "../spec/drill.ts";
+import { checkAssertion, type Evidence } from "./assertions.ts";
+import { checkUserAssertion, type UserEvidence } from "./user-assertions.ts";
+
+export interface BoundEvidence {
+  readonly ofCalls: Evidence;
+  readonly ofUsers: UserEvidence | undefined;
+  /** Whether a built-in load has recorded its requests, so that their measures do not depend on the routers' logs. */
+  readonly hasOwnRequests: boolean;
+}
+
+type Counterpart = Parameters<typeof checkAssertion>[0] | UserAssertion;
+
+/** Returns the result of the corresponding assertion, if only the bound has passed. */
+export function confirmBound(bound: Bound, checked: AssertionResult, evidence: BoundEvidence): AssertionResult {
+  const counterpart = counterpartOfMax(bound) ?? (evidence.hasOwnRequests ? undefined : counterpartOfMin(bound));
+  if (checked.result !== "passed" || counterpart === undefined) return checked;
+  const other = isUserAssertion(counterpart) ? evidence.ofUsers && checkUserAssertion(counterpart, evidence.ofUsers)
+    : checkAssertion(counterpart, evidence.ofCalls);
+  return other === undefined || other.result === "passed" ? checked : { ...other, name: checked.name };
+}
+
+function counterpartOfMax({ measure, max }: Bound): Counterpart | undefined {
+  if (max === undefined) return undefined;
+  const counterparts: Partial<Record<Bound["measure"], Counterpart>> = {
+    failedPercent: { kind: "errors", percentMax: max },
+    outageMs: { kind: "outage", msMax: max },
+    callRecoveryMs: { kind: "recovery", msMax: max },
+    findings: { kind: "findings", max },
+    lostRequests: { kind: "lost", requestsMax: max },
+    userOutageMs: { kind: "userOutage", msMax: max },
+    userRecoveryMs: { kind: "userRecovery", msMax: max },
+  };
+  return counterparts[measure];
+}
+
+const availabilities: readonly Bound["measure"][] =
+  ["availabilityPercent", "readAvailabilityPercent", "writeAvailabilityPercent", "faultAvailabilityPercent"];
+
+/** An availability covers other calls than `errors` does, so this checks only that calls were recorded throughout. */
+function counterpartOfMin({ measure, min = 0 }: Bound): Counterpart | undefined {
+  return min > 0 && availabilities.includes(measure) ? { kind: "errors", percentMax: 100 } : undefined;
+}

@@ -50,7 +50,8 @@ export async function runComparison(
   context: CommandContext, drill: Drill, command: RunDrill, options: ClusterOptions,
 ): Promise<number> {
   if ((command.where.data ?? command.where.console) !== undefined) {
-    const subject = drill.cluster === undefined ? "A drill with variants or repeats" : 'A drill with "cluster"';
+    const feature = drill.nodeSteps === undefined ? "variants or repeats" : "steps on nodes";
+    const subject = `A drill with ${drill.cluster === undefined ? feature : '"cluster"'}`;
     throw new CommandError(`${subject} runs on temporary clusters; omit --data and --console.`);
   }
   const drills = variantsOf(drill).map((variant) => drillOfVariant(drill, variant));
@@ -109,6 +110,9 @@ function planVariant(drill: Drill, variant: Variant, position: number, command: 
   }
   if (own.service?.compose !== undefined && own.cluster !== undefined) {
     throw new CommandError(`${subject} has "cluster", but the containers of a Compose service keep their own.`);
+  }
+  if (own.service?.compose !== undefined && own.nodeSteps !== undefined) {
+    throw new CommandError(`${subject} has steps on nodes, but a Compose service has no temporary cluster.`);
   }
   if (own.service?.compose !== undefined && env?.length) {
     throw new CommandError(`${subject} has "env", but a drill cannot change the variables of containers. Run the ` +

@@ -19,7 +19,9 @@ const Table = {
   KeySchema: [{ AttributeName: "id", KeyType: "HASH" }],
 };
 
-function verdictOf(passed: readonly Passed[], { missed = 0, ignore = [] as NonNullable<Drill["ignore"]>, bounds = [] as Drill["assertions"] } = {}) {
+function verdictOf(
+  passed: readonly Passed[], { missed = 0, ignore = [] as NonNullable<Drill["ignore"]>, bounds = [] as Drill["assertions"] } = {},
+) {
   const clock = new ManualClock();
   const unread = passed.flat();
   const ended = Math.max(...unread.map((each) => each.ended));

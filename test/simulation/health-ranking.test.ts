@@ -41,6 +41,20 @@ for (const ms of [40, 300, 400]) {
   });
 }
 
+for (const partitionsPerTable of [1, 2, 4]) {
+  test(`each slow zone of six nodes loses its leaders, although ${partitionsPerTable} partitions link them unevenly`, async () => {
+    for (const zone of [1, 2, 3]) {
+      const cluster = await startFaultyCluster("few links", { nodesPerZone: 2, partitionsPerTable });
+      await cluster.wait(4000);
+      cluster.inject({ kind: "delay", ms: 100, target: `az-${zone}` });
+      await cluster.wait(5000);
+      const slow = [`node-${zone}`, `node-${zone + 3}`].filter((name) => cluster.replicas().some(({ node }) => node === name));
+      assert.deepEqual(cluster.degraded(), slow.map((name) => `${name} slow-network`));
+      assert.deepEqual(slow.filter((name) => cluster.ledBy(name) > 0), []);
+    }
+  });
+}
+
 for (const kind of ["pause", "kill", "cut"]) {
   test(`after its second ${kind} a node leads nothing, until it has stayed for twice as long`, async () => {
     const cluster = await startFaultyCluster("absences");

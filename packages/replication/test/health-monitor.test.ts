@@ -13,7 +13,7 @@ function startNode() {
   const peers = new Set([2, 3]);
   const monitor = new HealthMonitor({
     clock: { now: () => now } as Clock, limits: defaultReplicationLimits, peers: () => peers, probeDisk: () => {},
-    listener: { isInZone: () => false, changed: () => {}, suspectLink: () => {} },
+    listener: { zone: "1", zoneOf: String, changed: () => {}, suspectLink: () => {} },
   });
   return ({ syncMs, lateMs }: { syncMs: number; lateMs: number }) => {
     for (let tick = 0; tick < 400; tick++) {
@@ -45,7 +45,7 @@ test("an idle node is not degraded after a stall of all disks, although its peer
   const changes: unknown[] = [];
   const monitor = new HealthMonitor({
     clock: { now: () => now } as Clock, limits: defaultReplicationLimits, peers: () => peers, probeDisk: () => {},
-    listener: { isInZone: () => false, changed: (change) => changes.push(change), suspectLink: () => {} },
+    listener: { zone: "1", zoneOf: String, changed: (change) => changes.push(change), suspectLink: () => {} },
   });
   const runUntil = (end: number, peersMs: number): void => {
     while (now < end) {

@@ -130,7 +130,8 @@ async function runWithPermit(
       : newIdentity(deps.random);
     const onRetry = (isAfterTimeout = false): void => {
       requestState.retries++;
-      if (!isAfterTimeout) permit?.suspend();
+      // When one part of a paced request waits for a leader, its other parts still load the nodes.
+      if (!isAfterTimeout && !isPaced(requestState.plan, permit)) permit?.suspend();
     };
     const trace = request.id;
     const deadlineMs = deps.deadlineMs * (1 + request.body.length / bytesPerTimeLimit);
@@ -174,8 +175,12 @@ async function runWithPermit(
   }
 }
 
+function isPaced(plan: Plan | undefined, permit: Permit | undefined): plan is Extract<Plan, { parts: unknown }> {
+  return plan !== undefined && "parts" in plan && (permit?.expectedBytes ?? 0) > pacedBytesMax;
+}
+
 function pacedIfLarge(deps: PipelineDeps, plan: Plan, permit: Permit | undefined, deadline: number): PipelineDeps {
-  if (permit === undefined || permit.expectedBytes <= pacedBytesMax || !("parts" in plan)) return deps;
+  if (permit === undefined || !isPaced(plan, permit)) return deps;
   const bytesPerCommand = permit.expectedBytes / plan.parts.length;
   return { ...deps, dispatcher: withPacing(deps.dispatcher, { clock: deps.clock, bytesPerCommand, deadline }) };
 }

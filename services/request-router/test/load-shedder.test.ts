@@ -211,7 +211,7 @@ test("when the cluster does not respond, requests queue for 15 s, and those of 2
   }
 });
 
-test("a large batch has 1 MB in flight, until a quarter of its time has passed", async () => {
+test("a large batch has 1 MB in flight, until half of its time has passed", async () => {
   const time = new SteppedClock();
   const sent: (() => void)[] = [];
   const nodes = { write: (_command: unknown, _context: unknown, done: () => void) => sent.push(done) };
@@ -219,7 +219,7 @@ test("a large batch has 1 MB in flight, until a quarter of its time has passed",
   for (let part = 0; part < 25; part++) paced.write({} as never, {} as never, () => {});
   assert.equal(sent.length, 4);
   sent[0]!();
-  await time.advance(990);
+  await time.advance(1990);
   assert.equal(sent.length, 5);
   await time.advance(stepMs);
   assert.equal(sent.length, 25);

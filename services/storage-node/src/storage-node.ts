@@ -401,7 +401,7 @@ class NodeProcess implements StorageNode {
   #createHealthListener(relays: RelayingTransport): HealthListener {
     const { name, zone } = this.#config;
     return {
-      isInZone: (node) => this.#follower.node(node)?.zone === zone,
+      zone, zoneOf: (node) => this.#follower.node(node)?.zone,
       suspectLink: (node) => {
         const peer = this.#names.nameOf(node);
         if (peer !== undefined) relays.suspect(peer);

@@ -19,8 +19,8 @@ import { lowerMedian, RecentDelays, windowPeriods } from "./recent-delays.ts";
 import { SyncMeter } from "./sync-meter.ts";
 
 export interface HealthListener {
-  /** Returns whether another node is in this node's zone. */
-  isInZone(node: number): boolean;
+  readonly zone: string;
+  zoneOf(node: number): string | undefined;
   /** Called when this node becomes degraded, has another cause, or recovers. */
   changed(degradation: Degradation | undefined): void;
   /** Called when most peers begin or cease to find this node repeatedly absent. */
@@ -170,12 +170,12 @@ export class HealthMonitor {
     this.#eventLoop.endPeriod();
     this.syncs.endPeriod();
     const { samples, links } = this.#endPeriodOfPeers();
-    this.#recentRoundTripMs = lowerMedian(links.map(({ recentMs }) => recentMs));
+    this.#recentRoundTripMs = roundTripMsOf(links, "recentMs");
     this.#absences.endPeriod(this.#deps.peers());
     if (this.#isUnstable) this.#judgeStability();
     const peerCount = this.#deps.peers().size;
     const measure = this.degradation === undefined ? "lastingMs" : "repeatedMs";
-    const own = { syncMs: this.syncs.delays[measure], roundTripMs: lowerMedian(links.map((link) => link[measure])) };
+    const own = { syncMs: this.syncs.delays[measure], roundTripMs: roundTripMsOf(links, measure) };
     // A silent peer counts against a degradation, but not in favour of a recovery.
     const evidence = this.#findEvidence(own, samples, this.degradation === undefined ? peerCount : samples.length)
       ?? this.#continuedEvidence(own, samples);
@@ -188,25 +188,27 @@ export class HealthMonitor {
       && isOutlier(this.syncs.latestMs - lateMs, samples.map(({ syncMs }) => syncMs), peerCount);
   }
 
-  /** Returns the samples of the peers that were heard recently, and the links by which this node is judged. */
-  #endPeriodOfPeers(): { readonly samples: HealthSample[]; readonly links: RecentDelays[] } {
+  /** Returns the samples of the peers that were heard recently, and the links that judge this node, by zone. */
+  #endPeriodOfPeers(): { readonly samples: HealthSample[]; readonly links: RecentDelays[][] } {
     const { clock, limits, listener } = this.#deps;
     const peers = this.#deps.peers();
     const samples: HealthSample[] = [];
-    const near: RecentDelays[] = [];
-    const far: RecentDelays[] = [];
+    const linksByZone = new Map<string | undefined, RecentDelays[]>();
     for (const [node, { sample, receivedAt, roundTrips }] of this.#peerByNode) {
       roundTrips.endPeriod();
       const silentPeriods = (clock.now() - receivedAt) / (this.#periodTicks * limits.tickMs);
       if (silentPeriods > windowPeriods) this.#peerByNode.delete(node);
       if (silentPeriods > freshPeriods || !peers.has(node)) continue;
       samples.push(sample);
-      (listener.isInZone(node) ? near : far).push(roundTrips);
+      const zone = listener.zoneOf(node);
+      if (!linksByZone.has(zone)) linksByZone.set(zone, []);
+      linksByZone.get(zone)?.push(roundTrips);
     }
-    const delays = [...near, ...far].map(({ repeatedMs }) => repeatedMs);
+    const delays = [...linksByZone.values()].flat().map(({ repeatedMs }) => repeatedMs);
     this.hasSlowLink = isMuchLonger(Math.max(...delays), Math.min(...delays));
     // Links within a zone are left out, or a node that is alone in its zone would seem slower than the others.
-    return { samples, links: far.length > 0 ? far : near };
+    if (linksByZone.size > 1) linksByZone.delete(listener.zone);
+    return { samples, links: [...linksByZone.values()] };
   }
 
   /** Reports the links between healthy nodes that are too slow for a transfer of leadership. */
@@ -266,6 +268,11 @@ export class HealthMonitor {
     this.degradation = undefined;
     this.#deps.listener.changed(undefined);
   }
+}
+
+/** Each zone counts once, because a healthy node may have most of its peers in a slow one. */
+function roundTripMsOf(zones: readonly RecentDelays[][], measure: "recentMs" | "lastingMs" | "repeatedMs"): number {
+  return lowerMedian(zones.map((links) => lowerMedian(links.map((link) => link[measure]))));
 }
 
 /** Returns whether a delay is much longer than those of a strict majority of `peerCount` peers. */

@@ -1,6 +1,6 @@
 // Sends the commands of one large batch or transaction a few at a time. Heartbeats and small requests share the
 // connections and the log with them, and would otherwise wait behind many megabytes. Pacing adds round trips, so it
-// ends after a quarter of the request's time, in case the nodes are distant.
+// ends after half of the request's time, in case the nodes are distant.
 import type { Dispatcher, DispatchResult } from "@azimuth/cluster/delivery/dispatch.ts";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 
@@ -15,7 +15,7 @@ export interface Pacing {
 type Done = (result: DispatchResult) => void;
 
 export function withPacing(dispatcher: Dispatcher, { clock, bytesPerCommand, deadline }: Pacing): Dispatcher {
-  const until = clock.now() + (deadline - clock.now()) / 4;
+  const until = clock.now() + (deadline - clock.now()) / 2;
   const waiting: (() => void)[] = [];
   let free = Math.ceil(pacedBytesMax / bytesPerCommand);
   let timer: Timer | undefined;

@@ -148,8 +148,8 @@ paths:
       summary: End faults
       description: >-
         An empty object ends all faults and starts every process that is down. `id` ends one fault. `target` ends the
-        faults of a process or a zone, but leaves a killed process down; with `from` it ends only the network faults
-        between the two.
+        faults of a process or a zone, but neither starts nor resumes a process; with `from` it ends only the network
+        faults between the two.
       requestBody:
         content:
           application/json:

@@ -47,7 +47,7 @@ export async function collectStatus(
 ): Promise<ClusterStatus> {
   const agentsQuery = askAgents(fetchJson, sources);
   // The list of nodes can change while the processes are queried.
-  const listed = { ...sources };
+  const listed = { ...sources, nodes: [...sources.nodes] };
   const askAll = (members: readonly Member[]): Promise<readonly StatusResponse[]> => Promise.all(members.map((member) =>
     Promise.race([fetchStatus(fetchJson, member, sources.timeoutMs), whenFrozen(member, agentsQuery)])));
   const [agents, nodeResponses, routerResponses] = await Promise.all([

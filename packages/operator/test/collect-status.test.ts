@@ -34,6 +34,13 @@ const whole = {
   "http://r1:1/status": { endpoint: "http://127.0.0.1:8000", revision: 3, tables: [{ name: "music" }] },
 };
 
+test("a list of nodes that is replaced during the query does not hide them", async () => {
+  const nodes = [...sources.nodes];
+  const status = collectStatus(answering(whole), { ...sources, nodes }, 1);
+  nodes.splice(0, Infinity, ...structuredClone(nodes));
+  assert.equal((await status).partitions[0]?.quorum, true);
+});
+
 test("a whole cluster shows its leader, applied indexes, tables and endpoint", async () => {
   const status = await collectStatus(answering(whole), sources, 1);
   assert.deepEqual(status.zones.map(({ name, state }) => `${name} ${state}`), ["az-1 up", "az-2 up", "az-3 up"]);

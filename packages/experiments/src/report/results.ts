@@ -175,11 +175,12 @@ export function spreadTexts(name: MeasureName, point: MeasuredPoint): readonly [
 }
 
 /** Returns a line for each assertion: how many runs passed it, and one value, of a failed run if there is one. */
-export function assertionLines({ runs }: AnyResults): readonly string[] {
+export function assertionLines({ runs, check }: AnyResults): readonly string[] {
+  const where = check === undefined ? "" : " of the simulation";
   return [...Map.groupBy(runs.flatMap(({ assertions }) => assertions), ({ name }) => name)].map(([name, all]) => {
     const { passed = [], failed = [], untested = [] } = Object.groupBy(all, ({ result }) => result);
     const [example] = [...failed, ...untested, ...passed];
-    return `${name}: passed in ${passed.length} of ${runsText(all.length)} ` +
+    return `${name}: passed in ${passed.length} of ${runsText(all.length)}${where} ` +
       `(${all.length > 1 ? "for example " : ""}${example?.actual})`;
   });
 }

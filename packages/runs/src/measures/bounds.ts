@@ -33,6 +33,10 @@ export const limitReaders: Readonly<Record<Unit, FieldReader<number>>> = {
   dollars: fieldReader("a number of dollars", { type: "number", minimum: 0 }, readAmount),
 };
 
+/** Some measures exceed 100%, such as a node's load. */
+const anyPercent = fieldReader("a percentage like 99.9%", { type: ["string", "number"] }, (value) =>
+  readShare(value) ?? (/^\d+(\.\d+)? ?%$/.test(String(value)) ? Number.parseFloat(String(value)) : undefined));
+
 /** Returns undefined if the assertion names none of the known measures. */
 export function readBound(fields: Fields, known: readonly MeasureName[]): Bound | undefined {
   const measure = known.find((name) => fields.names().includes(name));
@@ -49,7 +53,7 @@ export function readBound(fields: Fields, known: readonly MeasureName[]): Bound 
 
 function readLimits(fields: Fields, measure: MeasureName): Pick<Bound, "min" | "max"> {
   const { unit, isHigherBetter } = measures[measure];
-  const read = limitReaders[unit];
+  const read = unit === "percent" && !isHigherBetter ? anyPercent : limitReaders[unit];
   if (!isMap(fields.node(measure))) return { [isHigherBetter ? "min" : "max"]: read(fields, measure) };
   const range = fields.member(fields.node(measure), measure);
   const limits = { min: read(range, "min"), max: read(range, "max") };

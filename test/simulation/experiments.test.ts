@@ -151,8 +151,8 @@ test("more points balance the ring, and the placer does so with any number", asy
   assert.equal(placed?.replicaBalance, 1);
 });
 
-test("a cluster whose timeout is shorter than its round trip is measured as unavailable, without a verdict", async () => {
-  const cluster = { electionTimeout: "20ms", zoneLatency: "100ms" };
+test("a cluster whose timeout is far shorter than its round trip is measured as unavailable, without a verdict", async () => {
+  const cluster = { electionTimeout: "20ms", zoneLatency: "200ms" };
   const [run] = await measure({ cluster, load: { kv: 10, timeout: "1s", retries: 0 } }, "none");
   within(run?.availabilityPercent, 0, 50);
 });

@@ -270,9 +270,10 @@ export class HealthMonitor {
   }
 }
 
-/** Each zone counts once, because a healthy node may have most of its peers in a slow one. */
+/** Returns the lower median over the links, or over the zones, because most links may lead to one slow zone. */
 function roundTripMsOf(zones: readonly RecentDelays[][], measure: "recentMs" | "lastingMs" | "repeatedMs"): number {
-  return lowerMedian(zones.map((links) => lowerMedian(links.map((link) => link[measure]))));
+  const delays = zones.map((links) => links.map((link) => link[measure]));
+  return Math.min(lowerMedian(delays.flat()), lowerMedian(delays.map((ofZone) => Math.max(...ofZone))));
 }
 
 /** Returns whether a delay is much longer than those of a strict majority of `peerCount` peers. */

@@ -21,7 +21,7 @@ export interface Measured {
 /** The measures of a run that ended early. */
 export const nothingMeasured: Measured = fromValues(measureNames.map((name) => [name, null]));
 
-export function measureRecord(record: RunRecord): Measured {
+export function measureRecord(record: RunRecord, round = roundedValue): Measured {
   const requestsByPeriod = divideRequests(record);
   const unmeasured: Partial<Record<MeasureName, string>> = {};
   const atLeast: MeasureName[] = [];
@@ -34,7 +34,7 @@ export function measureRecord(record: RunRecord): Measured {
     }
     const own = { ...record, requests: requestsByPeriod[measure.period] } as Schedule & Evidence;
     if (measure.isLowerBound?.(own)) atLeast.push(name);
-    return [name, roundedValue(measure.of?.(own) ?? null)] as const;
+    return [name, round(measure.of?.(own) ?? null)] as const;
   });
   return { ...fromValues(values), atLeast, unmeasured };
 }

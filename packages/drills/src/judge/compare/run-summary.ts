@@ -51,7 +51,9 @@ function sampleNotes({ faults, stats }: DrillVerdict): readonly string[] {
 function rankedValuesOf(verdict: DrillVerdict): Pick<RunSummary, "values" | "lowerBounds"> {
   const { began, faultsBegan, ended } = verdict.times;
   const times = { began, measuredFrom: faultsBegan, loadEnded: ended, ended };
-  const { measures, atLeast } = measureRecord({ times, steps: [], rate: [], ...verdictEvidenceOf(verdict) });
+  const record = { times, steps: [], rate: [], ...verdictEvidenceOf(verdict) };
+  // A comparison's values are not rounded.
+  const { measures, atLeast } = measureRecord(record, (value) => value);
   const values = rankedNames.map((name) => [name, measures[ranking[name].measure]] as const);
   return {
     values: Object.fromEntries(values.filter(([, value]) => value !== null)),

@@ -15,7 +15,7 @@ import type { Degradation } from "../host-api.ts";
 import { electionTimeoutMsOf, type ReplicationLimits } from "../limits.ts";
 import { healthRanks, rankOf, type AnnouncedHealth } from "./health-rank.ts";
 import { PeerAbsences } from "./peer-absences.ts";
-import { lowerMedian, RecentDelays, windowPeriods } from "./recent-delays.ts";
+import { isMuchLonger, lowerMedian, RecentDelays, windowPeriods } from "./recent-delays.ts";
 import { SyncMeter } from "./sync-meter.ts";
 
 export interface HealthListener {
@@ -52,9 +52,6 @@ interface OwnDelays {
 }
 
 const periodMsMin = 500;
-/** A delay is much longer than another if it exceeds this multiple of it by this margin. */
-const slowFactor = 3;
-const marginMs = 20;
 const verySlowMsMin = 150;
 /** The turns of the event loop that a sync or a round trip may wait for. */
 const turnsPerDelay = 4;
@@ -279,8 +276,4 @@ function roundTripMsOf(zones: readonly RecentDelays[][], measure: "recentMs" | "
 /** Returns whether a delay is much longer than those of a strict majority of `peerCount` peers. */
 function isOutlier(ms: number, others: readonly number[], peerCount: number): boolean {
   return 2 * others.filter((other) => isMuchLonger(ms, other)).length > peerCount;
-}
-
-function isMuchLonger(ms: number, otherMs: number): boolean {
-  return ms > slowFactor * otherMs + marginMs;
 }

@@ -41,3 +41,11 @@ const sorted = new Float64Array(windowPeriods);
 export function lowerMedian(values: readonly number[]): number {
   return values.toSorted((left, right) => left - right)[(values.length - 1) >> 1] ?? 0;
 }
+
+/** A delay is much longer than another if it exceeds this multiple of it by this margin. */
+const slowFactor = 3;
+const marginMs = 20;
+
+export function isMuchLonger(ms: number, otherMs: number): boolean {
+  return ms > slowFactor * otherMs + marginMs;
+}

@@ -5,6 +5,7 @@
 // its own, which neither a slow disk nor one slow node causes.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { healthRanks } from "@azimuth/replication/health/health-rank.ts";
+import { isMuchLonger } from "@azimuth/replication/health/recent-delays.ts";
 
 export interface PingedNode {
   readonly zone: string;
@@ -14,9 +15,6 @@ export interface PingedNode {
   readonly roundTripsMs: readonly number[];
 }
 
-/** These are the factor and the margin by which nodes compare their delays. */
-const slowFactor = 3;
-const slowMarginMs = 20;
 /** How long slow pings count as evidence. Packet loss delays only some pings. */
 const evidenceMs = 30_000;
 
@@ -39,8 +37,8 @@ export class SlowZone {
   observe(nodes: readonly PingedNode[]): void {
     const nodesByZone = Map.groupBy(nodes, ({ zone }) => zone);
     const local = nodesByZone.get(this.#zone) ?? [];
-    const limitMs = slowFactor * roundTripMsOf(local) + slowMarginMs;
-    const nearZones = [...nodesByZone.values()].filter((inZone) => roundTripMsOf(inZone) <= limitMs);
+    const localMs = roundTripMsOf(local);
+    const nearZones = [...nodesByZone.values()].filter((inZone) => !isMuchLonger(roundTripMsOf(inZone), localMs));
     const now = this.#clock.now();
     if (local.every(({ rank }) => rank === healthRanks.healthy)) this.#slowAt = -Infinity;
     else if (2 * nearZones.length <= nodesByZone.size) this.#slowAt = now;

@@ -69,9 +69,9 @@ export const rules: readonly Rule[] = [
   },
   {
     ...finding("hidden-write-error", "data-differs"), only: "suite",
-    when: "A write fails and the application returns. The test goes on as usual, and fails after it or the " +
-      "application has read the item. In Go the test may have discarded the error, so the next rules apply. A " +
-      "service's usual status 2xx also counts.",
+    when: "A write fails, and the application returns as usual. The test then fails, after the test or the " +
+      "application has read the item, or after a service has responded with its usual status 2xx. In Go, the " +
+      "test itself may have discarded the error, so the next rules apply instead.",
     applies: (run) => hidesError(run) && run.data === "different" && !!(run.acknowledgesWrite || run.readsWriteBack),
   },
   {
@@ -187,9 +187,9 @@ export const rules: readonly Rule[] = [
   },
   {
     ...tolerance("added-lines"), only: "script", subjects: firstOtherLine,
-    when: "Further lines are printed beside all expected ones. After a fault at a read, the program must have read " +
-      "again and written no more. After a legal response each line needs a further read, and after a page it must " +
-      "be new.",
+    when: "The program prints all expected lines and some more. After a fault at a read, it must have read " +
+      "again and made no extra write. If no call failed, there must be an extra read for each extra line. After a " +
+      "shortened page, an extra line must not repeat an expected one.",
     applies: (run) => firstOtherLine(run).length > 0 && explainsAddedLines(run),
   },
   {

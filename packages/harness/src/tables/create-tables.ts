@@ -14,11 +14,16 @@ export interface CreationOptions {
   readonly concurrency?: number;
   /** Called after each table and each item, with the numbers that are done and due. */
   readonly onProgress?: (progress: Readonly<Record<"tables" | "tablesDue" | "items" | "itemsDue", number>>) => void;
+  /** The wait between two polls of a table that is CREATING; none by default. */
+  readonly pause?: () => Promise<void>;
 }
 
-/** Creates the tables that do not exist, and returns their names once they are ACTIVE. Throws a TemplateError. */
+/**
+ * Creates the tables that do not exist, and returns their names once they are ACTIVE. A table that is reported as
+ * CREATING is completed after the others have been created, so that the waits overlap. Throws a TemplateError.
+ */
 export async function createTables(
-  tables: readonly TableSetup[], send: SendRequest, { concurrency = 1, onProgress }: CreationOptions = {},
+  tables: readonly TableSetup[], send: SendRequest, { concurrency = 1, onProgress, pause }: CreationOptions = {},
 ): Promise<readonly string[]> {
   if (tables.length === 0) return [];
   const existing = await new Database(send as CallOperation).listTables();
@@ -28,37 +33,50 @@ export async function createTables(
     progress[what]++;
     onProgress?.(progress);
   };
-  for (const table of missing) {
-    const fill = (): Promise<void> => putItems(table, send, { concurrency, onItem: () => count("items") });
-    await createTable(table, send, fill).catch(({ message }: Error) => {
-      throw new TemplateError(table, message);
-    });
+  const incomplete = new Set<TableSetup>();
+  const complete = async (table: TableSetup): Promise<void> => {
+    await sendAll(table.requests.slice(1).filter(({ operation }) => operation !== "PutItem"), send);
+    await putItems(table, send, { concurrency, onItem: () => count("items") });
+    incomplete.delete(table);
     count("tables");
+  };
+  try {
+    await forEachTable(missing, async (table) => {
+      await sendAll(table.requests.slice(0, 1), send);
+      incomplete.add(table);
+      if (!await isCreating(table, send)) await complete(table);
+    });
+    await forEachTable([...incomplete], async (table) => {
+      while (await isCreating(table, send)) await pause?.();
+      await complete(table);
+    });
+  } catch (error) {
+    // The next start would leave an incomplete table alone.
+    for (const { name } of incomplete) await send("DeleteTable", { TableName: name }).catch(() => undefined);
+    throw error;
   }
   return missing.map(({ name }) => name);
 }
 
-async function createTable(
-  { name: TableName, requests }: TableSetup, send: SendRequest, fill: () => Promise<void>,
-): Promise<void> {
-  await sendAll(requests.slice(0, 1), send);
-  try {
-    while (valueAt(await send("DescribeTable", { TableName }), "Table", "TableStatus") === "CREATING");
-    await sendAll(requests.slice(1).filter(({ operation }) => operation !== "PutItem"), send);
-    await fill();
-  } catch (error) {
-    // The next start would leave an incomplete table alone.
-    await send("DeleteTable", { TableName }).catch(() => undefined);
-    throw error;
+/** Acts on the tables in turn, and throws the first error as a TemplateError of its table. */
+async function forEachTable(tables: readonly TableSetup[], act: (table: TableSetup) => Promise<void>): Promise<void> {
+  for (const table of tables) {
+    await act(table).catch(({ message }: Error) => {
+      throw new TemplateError(table, message);
+    });
   }
+}
+
+async function isCreating({ name: TableName }: TableSetup, send: SendRequest): Promise<boolean> {
+  return valueAt(await send("DescribeTable", { TableName }), "Table", "TableStatus") === "CREATING";
 }
 
 /** Brings back the tables and their initial items after all tables were emptied or dropped. */
 export async function restoreDeclaredTables(
   tables: readonly TableSetup[], send: SendRequest,
-  { concurrency, onProgress }: { readonly concurrency: number; onProgress(): void },
+  { concurrency, onProgress, pause }: { readonly concurrency: number; onProgress(): void; pause(): Promise<void> },
 ): Promise<void> {
-  const created = await createTables(tables, send, { concurrency, onProgress });
+  const created = await createTables(tables, send, { concurrency, onProgress, pause });
   for (const table of tables) {
     if (!created.includes(table.name)) await putItems(table, send, { concurrency, onItem: onProgress });
   }

@@ -12,6 +12,7 @@ import { ControlError } from "./control-error.ts";
 const operationMsMax = 120_000;
 const requestMs = 30_000;
 const retryPauseMs = 50;
+const pollPauseMs = 100;
 const concurrentItemsMax = 16;
 const transient = /^(ResourceInUseException|TransactionConflictException)$/;
 
@@ -20,7 +21,7 @@ export function openForDeclaredTables(deps: ServiceDeps, service: Service) {
   let database = openDatabase(deps, service);
   const send: Database["call"] = (operation, input) => database.call(operation, input);
   const onProgress = (): void => void (database = openDatabase(deps, service));
-  return { send, concurrency: concurrentItemsMax, onProgress };
+  return { send, concurrency: concurrentItemsMax, onProgress, pause: () => sleep(deps.clock, pollPauseMs) };
 }
 
 export function openDatabase({ clock, random, fetchJson }: ServiceDeps, service: Service): Database {

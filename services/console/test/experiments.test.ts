@@ -25,6 +25,17 @@ repeat: 6`), [
   ]);
 });
 
+test("a deeply nested varied field has a label in words, in which the user's names keep their spelling", () => {
+  for (const [name, label] of Object.entries({
+    "load.0.put": "Puts per second of load 1", "load[1].scale": "Scale of load 2", "load[1]": "Load 2",
+    "table.indexes.ByStatus.writeUnits": "Write units of index ByStatus", "table.indexes.ByStatus": "Index ByStatus",
+    "table.writeUnits.max": "Write units of the table (max)", "table.writeUnits": "Write units",
+    "keys.customerId": "Key customerId", "keys.customerId.values": "Values of key customerId",
+  })) {
+    assert.deepEqual(inputsOf(`vary:\n  ${name}: [1, 2]`), [`Values to compare/${label}=1, 2`]);
+  }
+});
+
 test("each parameter of a script is an input, and its path is none", () => {
   assert.deepEqual(inputsOf("load: { script: a.mjs, params: { afterMs: 5, share: 0.1 } }\nvary: { load.params.share: [1, 2] }"),
     ["Values to compare/share=1, 2", "Parameters of the script/afterMs=5"]);

@@ -7,7 +7,7 @@ import { defineMeasure, never } from "./measure.ts";
 export const clusterMeasures = {
   failoverMs: defineMeasure({
     label: "time to a new leader", unit: "ms", period: "measured", needs: ["events"],
-    meaning: "the mean time from the latest step on a partition's leader until the partition had another",
+    meaning: "the mean time to elect a partition's new leader, counted from the last step that affected the old one",
     of: ({ events }) => (events.awaitsLeader || events.hasKeptLeaders ? never : meanOf(events.failoversMs)),
   }),
   elections: defineMeasure({

@@ -4,6 +4,7 @@ import { byId, element, patch } from "./dom.js";
 import { awaitsFaults, drillButtons, findingList, outcomes, startForm } from "./drill.js";
 import { problemList, resultsHead, scenarioTable } from "./drill-results.js";
 import { icon } from "./icon.js";
+import { withPolledDrill } from "./listed-drills.js";
 import { currentRoute, linkTo } from "./route.js";
 import { get } from "./server.js";
 import { checkButton, order, recheckNote, serviceForm } from "./service-drill.js";
@@ -24,8 +25,7 @@ let draw = () => {};
 /** @param {ReturnType<typeof import("./picture.js").pictureOf>} picture @param {import("./drill.js").Offer} offer */
 export function showDrills({ drill, runner }, offer) {
   draw = () => {
-    // The list lacks a drill that the console runs itself, until that has ended.
-    const all = drill === null || runs.some(({ id }) => id === drill.id) ? runs : [drill, ...runs];
+    const all = withPolledDrill(runs, drill);
     const running = all.filter(({ outcome }) => outcome === null);
     const finished = runs.filter(({ outcome }) => outcome !== null);
     const chosen = all.find(({ id }) => id === currentRoute().name) ?? running[0] ?? all[0];

@@ -52,10 +52,17 @@ test("the help of start lists the advanced options only with --help-all, and no 
   const short = await outputOf("start -h");
   assert.match(short, /`azimuth start --help-all`/);
   for (const { flag, group, aliases } of clusterOptions) {
-    assert.equal(short.includes(`\n  --${flag} `), group === "common", flag);
+    assert.ok(group === "common" || !short.includes(`\n  --${flag} `), flag);
     assert.match(group === "common" ? common : advanced, new RegExp(`^  --${flag} `, "m"));
     for (const alias of aliases) assert.ok(!(common + advanced).includes(`--${alias}`), alias);
   }
+});
+
+test("the help of start fits on a screen, and other commands still list the options that it omits", async () => {
+  const help = await outputOf("start --help");
+  assert.ok(help.trimEnd().split("\n").length <= 36, help);
+  for (const flag of ["port", "no-auth", "in-memory", "tables", "data"]) assert.ok(help.includes(`\n  --${flag} `), flag);
+  assert.match(await outputOf("run --help"), /^ {2}--other-services /m);
 });
 
 test("a help text that names a page says where the manual is", async () => {

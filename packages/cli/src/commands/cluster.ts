@@ -18,6 +18,8 @@ type Input = ClusterCommand | ProcessCommand | FaultCommand;
 
 const advanced = "Advanced options";
 export const optionFlags = Object.fromEntries(clusterOptions.flatMap(flagsOfOption));
+/** The common options that `start` lists only with --help-all, so that its help fits on a screen. */
+const omittedFromHelp = ["routers", "region", "regions", "single-process", "parameter", "other-services"];
 const optionalTarget = { ...targetArgument, optional: true } as const;
 const targetFlags = {
   ...dataFlag, console: { ...whereFlags.console, description: "With TARGET: the console of a remote cluster" },
@@ -27,13 +29,16 @@ export const start = defineCommand({
   name: "start",
   summary: "Start the local cluster, or a stopped process",
   details: "The cluster keeps running in the background. If it is already running, processes are restarted only " +
-    "if clients cannot be served without them. docs/reference/options.md has the ranges of the options.",
+    "if clients cannot be served without them.",
   arguments: [optionalTarget],
-  flags: { ...optionFlags, json: { description: "Print the addresses and the access key as JSON" }, ...targetFlags },
+  flags: {
+    ...optionFlags,
+    ...Object.fromEntries(omittedFromHelp.map((name) => [name, { ...optionFlags[name] as Flag, isAdvanced: true }])),
+    json: { description: "Print the addresses and the access key as JSON", isAdvanced: true },
+    ...targetFlags, console: { ...targetFlags.console, isAdvanced: true },
+  },
   examples: [
     ["azimuth start", "Start three storage nodes, a router and the console"],
-    ["azimuth start --data ./other --port 9000 --console-port 9080", "Start a second cluster"],
-    ["azimuth start --capacity enforce --reads worst", "Throttle like DynamoDB, and make stale reads likely"],
     ["azimuth start node-2", "Start one process"],
   ],
   parse({ flags, args }): Input {

@@ -22,6 +22,7 @@ const defaultTimeoutMs = (baseMinutes + 1.2 * Number(process.env["AZIMUTH_FUZZ_M
 
 const execArgv = [
   "--disable-warning=ExperimentalWarning", "--require", resolve(root, "scripts", "find-sources.cjs"),
+  "--require", resolve(import.meta.dirname, "unsettled-hooks.cjs"),
   // Simulations and property tests allocate quickly, and save a tenth of their time with fewer collections.
   "--min-semi-space-size=32",
 ];

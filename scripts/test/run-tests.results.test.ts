@@ -56,6 +56,17 @@ for (const mode of ["isolated", "shared"] as const) {
     });
     assert.deepEqual(failedFiles(output), ["exit"], output);
   });
+
+  test(`an after hook that never settles fails its file, and a slow one does not (${mode})`, () => {
+    const [slow, never] = ["() => new Promise((done) => setTimeout(done, 50))", "() => new Promise(() => {})"];
+    const output = runFiles(mode, {
+      slow: `test.after(${slow}); test("a", () => {});`,
+      file: `test.after(${slow}); test.after(${never}); test("a", () => {});`,
+      last: 'test("a", () => {});',
+    });
+    assert.deepEqual(failedFiles(output), ["file"], output);
+    assert.match(output, /hook of the file never settled/);
+  });
 }
 
 test("files share a process until one fails, but no hooks, timers, variables or working directory", () => {

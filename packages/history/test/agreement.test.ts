@@ -8,6 +8,7 @@ import { checkLinearizable } from "../src/linearizable.ts";
 import { illegal, type Model } from "../src/models/model.ts";
 import { registerModel } from "../src/models/register.ts";
 import { checkUniqueRegister } from "../src/zones.ts";
+import { assertScales } from "./growth.ts";
 import { generateRegisterHistory } from "./random-registers.ts";
 
 /** Tries every order that real time allows; an operation of unknown outcome may also be left out. */
@@ -109,8 +110,9 @@ test("the search gives up within its budget instead of guessing", () => {
   assert.equal(checkLinearizable(history, registerModel, { stepsMax: 100 }).verdict, "unknown");
 });
 
-test("two hundred thousand operations of fifty clients pass the zone check in seconds", { timeout: 20_000 }, () => {
+test("two hundred thousand operations of fifty clients pass the zone check in nearly linear time", () => {
   const random = createSeededRandom("long");
-  const history = generateRegisterHistory(random, { operations: 200_000, processes: 50, lies: 0, unknown: 0.001, cas: false });
-  assert.equal(checkUniqueRegister(history).verdict, "ok");
+  const generate = (operations: number) =>
+    generateRegisterHistory(random, { operations, processes: 50, lies: 0, unknown: 0.001, cas: false });
+  assertScales(200_000, generate, (history) => assert.equal(checkUniqueRegister(history).verdict, "ok"));
 });

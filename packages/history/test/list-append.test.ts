@@ -6,6 +6,7 @@ import { createSeededRandom, type Random } from "@azimuth/foundation/random.ts";
 import { precedes, type Operation, type Outcome } from "../src/history.ts";
 import { checkListAppend } from "../src/list-append.ts";
 import { kindsOf, on, op } from "./build.ts";
+import { assertScales } from "./growth.ts";
 
 type Step = ["append", string, number] | ["r", string, number[] | null];
 
@@ -280,11 +281,11 @@ function allAppendsRead(history: readonly Operation[]): boolean {
   });
 }
 
-test("twenty thousand transactions are checked in seconds, and one planted stale read is found", { timeout: 20_000 }, () => {
+function generateValidHistory(length: number): Operation[] {
   const random = createSeededRandom("long lists");
   const keys = Array.from("abcdefghijklmnopqrstuvwxyz");
   const lists = new Map<string, number[]>();
-  const history = Array.from({ length: 20_000 }, (_, at): Operation => {
+  return Array.from({ length }, (_, at): Operation => {
     const key = `${random.pick(keys)}${Math.floor(at / 2000)}`;
     const list = lists.get(key) ?? [];
     lists.set(key, list);
@@ -294,7 +295,11 @@ test("twenty thousand transactions are checked in seconds, and one planted stale
     const steps = append ? [["append", key, at]] : [["r", key, list.slice()]];
     return { ...op(`p${at}`, interval, "txn", steps, steps), id: at };
   });
-  assert.equal(checkListAppend(history).verdict, "ok");
+}
+
+test("twenty thousand transactions are checked in nearly linear time, and one planted stale read is found", () => {
+  assertScales(20_000, generateValidHistory, (valid) => assert.equal(checkListAppend(valid).verdict, "ok"));
+  const history = generateValidHistory(20_000);
   const isLongRead = ([f, , list]: Step): boolean => f === "r" && (list as number[]).length > 20;
   const read = history.findLast(({ output }) => isLongRead((output as Step[])[0] as Step)) as Operation;
   const [, key, list] = (read.output as Step[])[0] as ["r", string, number[]];

@@ -46,7 +46,7 @@ function echoRequests(local: TestProcess): void {
   };
 }
 
-test("a grpc-js client receives responses and the final status", { timeout: 30_000 }, async () => {
+test("a grpc-js client receives responses and the final status", async () => {
   const { local, port } = await listening();
   echoRequests(local);
   const client = new grpc.Client(`127.0.0.1:${port}`, grpc.credentials.createInsecure(), {
@@ -68,7 +68,7 @@ test("a grpc-js client receives responses and the final status", { timeout: 30_0
   client.close();
 });
 
-test("a grpc-js server is understood, and its shutdown noticed", { timeout: 30_000 }, async () => {
+test("a grpc-js server is understood, and its shutdown noticed", async () => {
   const server = new grpc.Server({ "grpc.max_receive_message_length": -1 });
   const definition = {
     path, requestStream: true, responseStream: true,
@@ -93,7 +93,7 @@ test("a grpc-js server is understood, and its shutdown noticed", { timeout: 30_0
   await close(local);
 });
 
-test("a call of another method fails as unimplemented", { timeout: 30_000 }, async () => {
+test("a call of another method fails as unimplemented", async () => {
   const { local, port } = await listening();
   const client = new grpc.Client(`127.0.0.1:${port}`, grpc.credentials.createInsecure());
   const code = await new Promise((resolve) =>

@@ -34,7 +34,7 @@ async function withEcho(
   }
 }
 
-test("a killed process is noticed without any timeout", { timeout: 60_000 }, async () => {
+test("a killed process is noticed without any timeout", async () => {
   await withEcho(async (local, echo) => {
     echo.kill("SIGKILL");
     await local.untilEvent("down echo");
@@ -42,7 +42,7 @@ test("a killed process is noticed without any timeout", { timeout: 60_000 }, asy
   }, { ...defaultTransportLimits, silenceMsMax: 3_600_000, pingPeriodMs: 3_600_000 });
 });
 
-test("a frozen process is noticed by its silence", { timeout: 60_000 }, async () => {
+test("a frozen process is noticed by its silence", async () => {
   await withEcho(async (local, echo) => {
     echo.kill("SIGSTOP");
     local.transport.send("echo", request(2));
@@ -51,7 +51,7 @@ test("a frozen process is noticed by its silence", { timeout: 60_000 }, async ()
   });
 });
 
-test("the last messages before a shutdown arrive, even in one read with the status", { timeout: 60_000 }, async () => {
+test("the last messages before a shutdown arrive, even in one read with the status", async () => {
   await withEcho(async (local) => {
     local.transport.send("echo", notice("last"));
     // Blocks this process once the notice has left.

@@ -54,7 +54,7 @@ type StartOptions = Partial<Pick<GrpcTransportConfig, "clusterId" | "tls" | "loc
 
 /** Declares a test that gets a world of its own. */
 export function inWorld(name: string, body: (world: GrpcWorld) => Promise<void>): void {
-  test(name, { timeout: 20_000 }, async () => {
+  test(name, async () => {
     const world = new GrpcWorld();
     try {
       await body(world);

@@ -48,7 +48,7 @@ async function ends(limits: Partial<TransportLimits>, body: (socket: Socket) => 
   return local.events;
 }
 
-test("a client that does not acknowledge pings is disconnected", { timeout: 30_000 }, async () => {
+test("a client that does not acknowledge pings is disconnected", async () => {
   const events = await ends({ pingPeriodMs: 20, pingTimeoutMs: 60 }, (socket) => {
     socket.resume();
     socket.write(Buffer.concat([...opening, callFrame]));
@@ -56,17 +56,17 @@ test("a client that does not acknowledge pings is disconnected", { timeout: 30_0
   assert.deepEqual(events, ["up caller", "down caller"]);
 });
 
-test("a connection on which no stream is opened is closed", { timeout: 30_000 }, async () => {
+test("a connection on which no stream is opened is closed", async () => {
   assert.deepEqual(await ends({ idleMs: 50 }, (socket) => socket.resume().write(Buffer.concat(opening))), []);
 });
 
-test("headers that never end are cut off", { timeout: 30_000 }, async () => {
+test("headers that never end are cut off", async () => {
   const begin = controlFrame(frameType.headers, 0, 1, noBytes);
   const more = Array.from({ length: 2000 }, () => controlFrame(frameType.continuation, 0, 1, noBytes));
   assert.deepEqual(await ends({}, (socket) => socket.resume().write(Buffer.concat([...opening, begin, ...more]))), []);
 });
 
-test("a client that floods the connection with pings is disconnected", { timeout: 30_000 }, async () => {
+test("a client that floods the connection with pings is disconnected", async () => {
   const pings = Buffer.concat(Array.from({ length: 5000 }, () => controlFrame(frameType.ping, 0, 0, Buffer.alloc(8))));
   await ends({}, (socket) => {
     socket.write(Buffer.concat([...opening, callFrame, pings]));

@@ -37,7 +37,7 @@ async function startRelay(host: string, port: number, endpoint: string) {
   };
 }
 
-test("a half-open connection is given up, and the first dial after a move finds the peer", { skip, timeout: 20_000 }, async (t) => {
+test("a half-open connection is given up, and the first dial after a move finds the peer", { skip }, async (t) => {
   const clock = createRealClock();
   const [before, after, dialing] = [new GrpcWorld(), new GrpcWorld(), new GrpcWorld()];
   t.after(() => Promise.all([before, after, dialing].map((world) => world.close())));

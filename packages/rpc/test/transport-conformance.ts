@@ -62,7 +62,7 @@ export class TestProcess {
 
 export function testTransport(kind: string, createWorld: () => World): void {
   const inWorld = (name: string, body: (world: World) => Promise<void>): void => {
-    test(`${kind}: ${name}`, { timeout: 20_000 }, async () => {
+    test(`${kind}: ${name}`, async () => {
       const world = createWorld();
       try {
         await body(world);

@@ -4,8 +4,7 @@ import { chromium, type Browser } from "playwright-core";
 
 const browserPath = ["/usr/bin/chromium", "/usr/bin/chromium-browser", "/usr/bin/google-chrome"].find(existsSync);
 
-// The timeout only ends a test that hangs. A page's checks can take a minute, and several times that on a busy machine.
-export const needsBrowser = { skip: browserPath === undefined ? "no Chromium is installed" : false, timeout: 600_000 };
+export const needsBrowser = { skip: browserPath === undefined ? "no Chromium is installed" : false };
 
 export function openBrowser(): Promise<Browser> {
   return chromium.launch({

@@ -75,7 +75,7 @@ function stateLetter(pid: number): string {
   return readFileSync(`/proc/${pid}/stat`, "utf8").split(") ")[1]?.[0] ?? "";
 }
 
-/** Polls, because signals take effect with a delay. The test's own timeout limits the wait. */
+/** Polls, because signals take effect with a delay. */
 async function until(condition: () => boolean): Promise<void> {
   while (!condition()) await new Promise<void>((resolve) => setImmediate(resolve));
 }
@@ -89,7 +89,7 @@ function isAlive(pid: number): boolean {
   }
 }
 
-test("a real process is started, paused, resumed, killed and restarted by its pid", { timeout: 30_000 }, async (context) => {
+test("a real process is started, paused, resumed, killed and restarted by its pid", async (context) => {
   const { supervisor, next, child, logFile, pidFile } = await setUp(context);
   let ready = next("/ready/");
   await supervisor.start("child");

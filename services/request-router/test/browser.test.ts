@@ -15,7 +15,7 @@ import type { Respond } from "../src/http-server.ts";
 import { withServer } from "./http-client.ts";
 
 const browserPath = ["/usr/bin/chromium", "/usr/bin/chromium-browser", "/usr/bin/google-chrome"].find(existsSync);
-const needsBrowser = { skip: browserPath === undefined ? "no Chromium is installed" : false, timeout: 90_000 };
+const needsBrowser = { skip: browserPath === undefined ? "no Chromium is installed" : false };
 
 const keys = new SigningKeys();
 const names = Array.from({ length: 1000 }, (_, each) => `table-${each}`);

@@ -26,6 +26,10 @@ export interface TestServerOptions extends Partial<Pick<HttpServerConfig, Given>
   readonly handle?: (request: HttpRequest, respond: Respond) => void;
 }
 
+const dayMs = 86_400_000;
+/** A test that waits for a connection to close must not pass because one of these limits closed it instead. */
+const unreachedLimits = { requestTimeoutMs: dayMs, keepAliveMs: dayMs, stalledMs: dayMs };
+
 /** Runs `body` against a server that by default echoes request bodies, then closes everything. */
 export async function withServer(options: TestServerOptions, body: (world: TestServer) => Promise<void>): Promise<void> {
   const { limits = {}, handle, ...rest } = options;
@@ -39,7 +43,7 @@ export async function withServer(options: TestServerOptions, body: (world: TestS
     clock: createRealClock(),
     random: createSeededRandom(1),
     log: silentLogger,
-    limits: { ...defaultHttpLimits, timeoutCheckMs: 20, ...limits },
+    limits: { ...defaultHttpLimits, ...unreachedLimits, timeoutCheckMs: 20, ...limits },
     handle(request, respond) {
       handled.push(request);
       if (handle === undefined) respond({ status: 200, body: request.body });

@@ -6,11 +6,10 @@ import { test } from "node:test";
 import type { Respond } from "@azimuth/request-router/http-server.ts";
 import { post, withServer } from "./http-client.ts";
 
-const timeouts = { timeout: 20_000 };
 const get = "GET / HTTP/1.1\r\nHost: localhost\r\n";
 const turn = (): Promise<void> => new Promise((resolve) => void setImmediate(resolve));
 
-test("input that is not HTTP is rejected immediately, without waiting for more", timeouts, async () => {
+test("input that is not HTTP is rejected immediately, without waiting for more", async () => {
   await withServer({}, async ({ connect, handled }) => {
     const refused = [
       // The first bytes of TLS, from a client that was given https://.
@@ -29,7 +28,7 @@ test("input that is not HTTP is rejected immediately, without waiting for more",
   });
 });
 
-test("too many headers are rejected", timeouts, async () => {
+test("too many headers are rejected", async () => {
   await withServer({}, async ({ connect }) => {
     const client = connect().send(`${get}${"a:\r\n".repeat(1000)}\r\n`);
     await client.closed;
@@ -38,7 +37,7 @@ test("too many headers are rejected", timeouts, async () => {
   });
 });
 
-test("chunks may have extensions and trailers, up to a limit", timeouts, async () => {
+test("chunks may have extensions and trailers, up to a limit", async () => {
   await withServer({}, async ({ connect }) => {
     const chunked = { "Content-Length": "", "Transfer-Encoding": "chunked" };
     const client = connect().send(post('2;a=1;b="c d"\r\n{}\r\n0\r\nChecksum: 1\r\n\r\n', chunked));
@@ -55,7 +54,7 @@ test("chunks may have extensions and trailers, up to a limit", timeouts, async (
   });
 });
 
-test("a HEAD gets the response of a GET, without the body", timeouts, async () => {
+test("a HEAD gets the response of a GET, without the body", async () => {
   await withServer({}, async ({ connect }) => {
     const client = connect().send("HEAD / HTTP/1.1\r\nHost: localhost\r\n\r\n");
     await client.until(/\r\n\r\n/);
@@ -65,7 +64,7 @@ test("a HEAD gets the response of a GET, without the body", timeouts, async () =
   });
 });
 
-test("100 Continue is sent after earlier responses, and not if the body has already arrived", timeouts, async () => {
+test("100 Continue is sent after earlier responses, and not if the body has already arrived", async () => {
   const waiting: Respond[] = [];
   await withServer({ handle: (_request, respond) => void waiting.push(respond) }, async ({ connect }) => {
     const [head] = post("{}", { Expect: "100-continue" }).split("{}") as [string];
@@ -82,7 +81,7 @@ test("100 Continue is sent after earlier responses, and not if the body has alre
   });
 });
 
-test("any other expectation is rejected", timeouts, async () => {
+test("any other expectation is rejected", async () => {
   await withServer({}, async ({ connect, handled }) => {
     const client = connect().send(post("{}", { Expect: "miracles" }));
     await client.closed;
@@ -91,7 +90,7 @@ test("any other expectation is rejected", timeouts, async () => {
   });
 });
 
-test("nothing after a request with Connection: close is read", timeouts, async () => {
+test("nothing after a request with Connection: close is read", async () => {
   await withServer({}, async ({ connect, handled }) => {
     const client = connect().send(post("last", { Connection: "close" }) + post("more"));
     await client.closed;
@@ -100,7 +99,7 @@ test("nothing after a request with Connection: close is read", timeouts, async (
   });
 });
 
-test("a client that half-closes in the middle of a request gets an error", timeouts, async () => {
+test("a client that half-closes in the middle of a request gets an error", async () => {
   await withServer({}, async ({ connect, server }) => {
     const client = connect().send(get);
     client.socket.end();
@@ -110,7 +109,7 @@ test("a client that half-closes in the middle of a request gets an error", timeo
   });
 });
 
-test("a client that does not read its responses gets backpressure", timeouts, async () => {
+test("a client that does not read its responses gets backpressure", async () => {
   const body = Buffer.alloc(30 << 20, "x");
   await withServer({ handle: (_request, respond) => respond({ status: 200, body }) }, async ({ connect, handled, port }) => {
     const client = netConnect(port, "127.0.0.1");
@@ -128,7 +127,7 @@ test("a client that does not read its responses gets backpressure", timeouts, as
   });
 });
 
-test("an idle connection times out, and one that awaits a response does not", timeouts, async () => {
+test("an idle connection times out, and one that awaits a response does not", async () => {
   const waiting: Respond[] = [];
   await withServer({ limits: { keepAliveMs: 50 }, handle: (_request, respond) => void waiting.push(respond) }, async ({ connect }) => {
     const busy = connect().send(post("{}"));
@@ -140,7 +139,7 @@ test("an idle connection times out, and one that awaits a response does not", ti
   });
 });
 
-test("a client that keeps sending after its last response is disconnected", timeouts, async () => {
+test("a client that keeps sending after its last response is disconnected", async () => {
   const limits = { bodyBytesMax: 10, discardedBytesMax: 10, lingerMs: 50 };
   await withServer({ limits }, async ({ connect, server }) => {
     const client = connect();

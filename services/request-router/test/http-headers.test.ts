@@ -4,7 +4,6 @@ import { test } from "node:test";
 import { crc32, gunzipSync, inflateSync } from "node:zlib";
 import { post, type RawClient, withServer } from "./http-client.ts";
 
-const timeouts = { timeout: 20_000 };
 const exposed = "x-amzn-RequestId,x-amzn-ErrorType,x-amzn-ErrorMessage,Date,smithy-protocol";
 
 /** Returns the CORS headers of the next response. */
@@ -13,7 +12,7 @@ async function corsOf(client: RawClient): Promise<readonly [number, Readonly<Rec
   return [status, Object.fromEntries(Object.entries(headers).filter(([name]) => name.startsWith("access-control-")))];
 }
 
-test("responses to cross-origin requests allow any origin, and others have no CORS headers", timeouts, async () => {
+test("responses to cross-origin requests allow any origin, and others have no CORS headers", async () => {
   await withServer({}, async ({ connect }) => {
     const client = connect();
     const get = "GET / HTTP/1.1\r\nHost: localhost\r\n";
@@ -28,7 +27,7 @@ test("responses to cross-origin requests allow any origin, and others have no CO
   });
 });
 
-test("a preflight is granted what it asks for", timeouts, async () => {
+test("a preflight is granted what it asks for", async () => {
   await withServer({}, async ({ connect, handled }) => {
     const client = connect();
     const ask = (lines: string): RawClient => client.send(`OPTIONS / HTTP/1.1\r\nHost: localhost\r\n${lines}\r\n`);
@@ -45,7 +44,7 @@ test("a preflight is granted what it asks for", timeouts, async () => {
   });
 });
 
-test("a long response is compressed if the client accepts that, and its checksum covers the bytes sent", timeouts, async () => {
+test("a long response is compressed if the client accepts that, and its checksum covers the bytes sent", async () => {
   const body = `{"Item":{"a":{"S":"${"ü".repeat(3000)}"}}}`;
   const handle = (request: { body: Buffer }, respond: (response: { status: number; body: string }) => void): void =>
     respond({ status: 200, body: request.body.toString() });
@@ -70,7 +69,7 @@ test("a long response is compressed if the client accepts that, and its checksum
   });
 });
 
-test("header names in any case, folded values and headers that come twice are understood", timeouts, async () => {
+test("header names in any case, folded values and headers that come twice are understood", async () => {
   await withServer({}, async ({ connect, handled }) => {
     const head = "POST / HTTP/1.1\r\nhOsT: localhost\r\nCONTENT-TYPE: application/x-amz-json-1.0\r\n";
     const target = "x-AMZ-target: DynamoDB_20120810.GetItem\r\nContent-Length: 2\r\n";
@@ -83,7 +82,7 @@ test("header names in any case, folded values and headers that come twice are un
   });
 });
 
-test("an absolute URL in the request line is treated as its path", timeouts, async () => {
+test("an absolute URL in the request line is treated as its path", async () => {
   await withServer({}, async ({ connect, handled }) => {
     const client = connect();
     for (const url of ["http://localhost:8000/?a=1", "HTTP://localhost", "http://localhost?b"]) {
@@ -93,7 +92,7 @@ test("an absolute URL in the request line is treated as its path", timeouts, asy
   });
 });
 
-test("an HTTP/1.0 connection is closed after the response, unless it asks for keep-alive", timeouts, async () => {
+test("an HTTP/1.0 connection is closed after the response, unless it asks for keep-alive", async () => {
   await withServer({}, async ({ connect }) => {
     const client = connect().send(post("{}", {}, "POST / HTTP/1.0"));
     await client.closed;
@@ -106,7 +105,7 @@ test("an HTTP/1.0 connection is closed after the response, unless it asks for ke
   });
 });
 
-test("without a target, invalid JSON is the first error reported", timeouts, async () => {
+test("without a target, invalid JSON is the first error reported", async () => {
   await withServer({}, async ({ connect, handled }) => {
     const client = connect();
     const typeOf = async (body: string) => {

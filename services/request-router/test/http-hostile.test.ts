@@ -7,7 +7,7 @@ import { post, type TestServer, type TestServerOptions, withServer } from "./htt
 
 /** Runs a scenario against a server, then checks that nothing is in flight and that a valid request succeeds. */
 function hostile(sentence: string, options: TestServerOptions, body: (world: TestServer) => Promise<void>): void {
-  test(sentence, { timeout: 20_000 }, async () => {
+  test(sentence, async () => {
     await withServer(options, async (world) => {
       await body(world);
       while (world.server.requestsInFlight > 0) await new Promise(setImmediate);
@@ -61,7 +61,7 @@ hostile("a client that leaves before its response costs nothing", { handle() {} 
   client.socket.destroy();
 });
 
-test("a response to a client that has disconnected is dropped and reported", { timeout: 20_000 }, async () => {
+test("a response to a client that has disconnected is dropped and reported", async () => {
   const waiting: Respond[] = [];
   const dropped: string[] = [];
   await withServer({

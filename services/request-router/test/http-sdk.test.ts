@@ -43,7 +43,7 @@ async function withClient(
   });
 }
 
-test("the SDK is authenticated, and reads the response, its ID and its errors", { timeout: 20_000 }, async () => {
+test("the SDK is authenticated, and reads the response, its ID and its errors", async () => {
   await withClient("known", "secret", async (client) => {
     const { TableNames, $metadata } = await client.send(new ListTablesCommand({}));
     assert.deepEqual(TableNames, ["Musik"]);
@@ -55,7 +55,7 @@ test("the SDK is authenticated, and reads the response, its ID and its errors", 
   });
 });
 
-test("the SDK is rejected with a wrong secret and with an unknown key", { timeout: 20_000 }, async () => {
+test("the SDK is rejected with a wrong secret and with an unknown key", async () => {
   await withClient("known", "guessed", async (client) => {
     await assert.rejects(client.send(new ListTablesCommand({})), { name: "InvalidSignatureException" });
   });

@@ -8,10 +8,9 @@ import { test } from "node:test";
 import { crc32 } from "node:zlib";
 import { measureBody } from "@azimuth/aws-protocol/crc32.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
+import { defaultHttpLimits } from "@azimuth/http/http-limits.ts";
 import type { Respond } from "@azimuth/request-router/http-server.ts";
 import { post, withServer } from "./http-client.ts";
-
-const timeouts = { timeout: 20_000 };
 
 test("the checksum is the CRC-32 of zlib and DynamoDB", () => {
   assert.deepEqual(measureBody("123456789"), { bytes: 9, crc32: 0xcbf43926 });
@@ -23,8 +22,8 @@ test("the checksum is the CRC-32 of zlib and DynamoDB", () => {
   }
 });
 
-test("a request is passed on complete, and its response has DynamoDB's headers", timeouts, async () => {
-  await withServer({}, async ({ connect, handled }) => {
+test("a request is passed on complete, and its response has DynamoDB's headers", async () => {
+  await withServer({ limits: defaultHttpLimits }, async ({ connect, handled }) => {
     const { status, headers, body } = await connect().send(post('{"a":"ü"}', {}, "POST /?x=1 HTTP/1.1")).response();
     assert.deepEqual([status, body], [200, '{"a":"ü"}']);
     const { date, "x-amzn-requestid": requestId, ...others } = headers;
@@ -46,7 +45,7 @@ test("a request is passed on complete, and its response has DynamoDB's headers",
   });
 });
 
-test("the Date header follows a clock jump immediately, over HTTP/1.1 and HTTP/2", timeouts, async () => {
+test("the Date header follows a clock jump immediately, over HTTP/1.1 and HTTP/2", async () => {
   let wallNow = 0;
   const clock = { ...createRealClock(), wallNow: () => wallNow };
   await withServer({ clock, limits: { timeoutCheckMs: 60_000 } }, async ({ connect, port }) => {
@@ -60,7 +59,7 @@ test("the Date header follows a clock jump immediately, over HTTP/1.1 and HTTP/2
   });
 });
 
-test("a response names the replica that it comes from", timeouts, async () => {
+test("a response names the replica that it comes from", async () => {
   const replicas = "node-1; partition=2; replica=4097; role=leader";
   await withServer({ handle: (_, respond) => respond({ status: 200, body: "{}", replicas }) }, async ({ connect }) => {
     const { headers } = await connect().send(post("{}")).response();
@@ -68,7 +67,7 @@ test("a response names the replica that it comes from", timeouts, async () => {
   });
 });
 
-test("a response with status 0 closes the connection, and the server keeps running", timeouts, async () => {
+test("a response with status 0 closes the connection, and the server keeps running", async () => {
   const handle = ({ body }: { readonly body: Buffer }, respond: Respond): void =>
     respond({ status: String(body) === "lost" ? 0 : 200, body });
   await withServer({ handle }, async ({ connect }) => {
@@ -78,7 +77,7 @@ test("a response with status 0 closes the connection, and the server keeps runni
   });
 });
 
-test("every request has an id of its own", timeouts, async () => {
+test("every request has an id of its own", async () => {
   await withServer({}, async ({ connect, handled }) => {
     const client = connect().send(post("{}") + post("{}"));
     await client.response();
@@ -87,7 +86,7 @@ test("every request has an id of its own", timeouts, async () => {
   });
 });
 
-test("a request keeps its body while later ones are read", timeouts, async () => {
+test("a request keeps its body while later ones are read", async () => {
   await withServer({}, async ({ connect, handled }) => {
     const bodies = ['{"a":1}', '{"b":2}', '{"c":3}'];
     const client = connect();
@@ -96,7 +95,7 @@ test("a request keeps its body while later ones are read", timeouts, async () =>
   });
 });
 
-test("a body in many pieces, and one without a length, arrive whole", timeouts, async () => {
+test("a body in many pieces, and one without a length, arrive whole", async () => {
   await withServer({}, async ({ connect }) => {
     const client = connect();
     const body = "x".repeat(3_000_000);
@@ -108,7 +107,7 @@ test("a body in many pieces, and one without a length, arrive whole", timeouts, 
   });
 });
 
-test("a client that expects 100 Continue gets it", timeouts, async () => {
+test("a client that expects 100 Continue gets it", async () => {
   await withServer({}, async ({ connect }) => {
     const client = connect();
     const [head, body] = post("{}", { Expect: "100-continue" }).split("\r\n\r\n") as [string, string];
@@ -119,7 +118,7 @@ test("a client that expects 100 Continue gets it", timeouts, async () => {
   });
 });
 
-test("a GET gets DynamoDB's health message", timeouts, async () => {
+test("a GET gets DynamoDB's health message", async () => {
   await withServer({}, async ({ connect, handled }) => {
     const client = connect();
     const get = async (path: string) => {
@@ -133,7 +132,7 @@ test("a GET gets DynamoDB's health message", timeouts, async () => {
   });
 });
 
-test("a request for S3 gets an error that names the cause, not the health check's 200", timeouts, async () => {
+test("a request for S3 gets an error that names the cause, not the health check's 200", async () => {
   await withServer({}, async ({ connect }) => {
     const authorization = "AWS4-HMAC-SHA256 Credential=KEY/20260101/us-east-1/s3/aws4_request, SignedHeaders=host, Signature=0";
     for (const line of ["GET /", "PUT /bucket"]) {
@@ -144,7 +143,7 @@ test("a request for S3 gets an error that names the cause, not the health check'
   });
 });
 
-test("/health follows the service, and other paths may be served", timeouts, async () => {
+test("/health follows the service, and other paths may be served", async () => {
   let healthy = true;
   const options = {
     isHealthy: () => healthy,
@@ -165,7 +164,7 @@ test("/health follows the service, and other paths may be served", timeouts, asy
   });
 });
 
-test("a target that is missing, malformed or of another service is an unknown operation", timeouts, async () => {
+test("a target that is missing, malformed or of another service is an unknown operation", async () => {
   await withServer({}, async ({ connect, handled }) => {
     const client = connect();
     for (const target of ["", "GetItem", "DynamoDB_20111205.GetItem", "Kinesis_20131202.PutRecord", "DynamoDB_20120810."]) {
@@ -178,7 +177,7 @@ test("a target that is missing, malformed or of another service is an unknown op
   });
 });
 
-test("another method or content type is not DynamoDB's protocol", timeouts, async () => {
+test("another method or content type is not DynamoDB's protocol", async () => {
   await withServer({}, async ({ connect, handled }) => {
     const client = connect();
     const requests = [
@@ -197,7 +196,7 @@ test("another method or content type is not DynamoDB's protocol", timeouts, asyn
   });
 });
 
-test("a request in plain JSON gets a response in plain JSON", timeouts, async () => {
+test("a request in plain JSON gets a response in plain JSON", async () => {
   await withServer({}, async ({ connect }) => {
     const request = post("{}", { "Content-Type": "application/json; charset=utf-8" });
     assert.equal((await connect().send(request).response()).headers["content-type"], "application/json");
@@ -207,7 +206,7 @@ test("a request in plain JSON gets a response in plain JSON", timeouts, async ()
 const hasIpv6 = Object.values(networkInterfaces()).some((each) => each?.some(({ address }) => address === "::1"));
 const withoutIpv6 = !hasIpv6 && "this machine has no IPv6";
 
-test("localhost is both loopback addresses, and an IPv6 address is one like others", { ...timeouts, skip: withoutIpv6 }, async () => {
+test("localhost is both loopback addresses, and an IPv6 address is one like others", { skip: withoutIpv6 }, async () => {
   const reached = async (host: string): Promise<readonly string[]> => {
     const found: string[] = [];
     await withServer({ host }, async ({ connect }) => {
@@ -223,7 +222,7 @@ test("localhost is both loopback addresses, and an IPv6 address is one like othe
   assert.deepEqual(await reached("::1"), ["::1"]);
 });
 
-test("localhost is served at one address where another program has the port at the other", { ...timeouts, skip: withoutIpv6 }, async () => {
+test("localhost is served at one address where another program has the port at the other", { skip: withoutIpv6 }, async () => {
   const other = createServer().listen(0, "::1");
   await once(other, "listening");
   const { port } = other.address() as AddressInfo;
@@ -233,7 +232,7 @@ test("localhost is served at one address where another program has the port at t
   other.close();
 });
 
-test("pipelined requests get their responses in order", timeouts, async () => {
+test("pipelined requests get their responses in order", async () => {
   const waiting: Respond[] = [];
   const handle = (_request: unknown, respond: Respond): void => void waiting.push(respond);
   await withServer({ handle }, async ({ connect, server }) => {
@@ -246,7 +245,7 @@ test("pipelined requests get their responses in order", timeouts, async () => {
   });
 });
 
-test("draining completes the requests in flight, closes idle connections and accepts no more", timeouts, async () => {
+test("draining completes the requests in flight, closes idle connections and accepts no more", async () => {
   const waiting: Respond[] = [];
   const handle = (_request: unknown, respond: Respond): void => void waiting.push(respond);
   await withServer({ handle }, async ({ connect, server }) => {
@@ -268,7 +267,7 @@ test("draining completes the requests in flight, closes idle connections and acc
   });
 });
 
-test("draining has a timeout", timeouts, async () => {
+test("draining has a timeout", async () => {
   await withServer({ handle() {}, limits: { drainMs: 30 } }, async ({ connect, server, handled }) => {
     const client = connect().send(post("{}"));
     while (handled.length < 1) await new Promise(setImmediate);

@@ -8,8 +8,6 @@ import { KinesisClient, ListStreamsCommand } from "@aws-sdk/client-kinesis";
 import type { Respond } from "@azimuth/request-router/http-server.ts";
 import { withServer } from "./http-client.ts";
 
-const timeouts = { timeout: 20_000 };
-
 interface Received {
   readonly status: number;
   readonly type: string;
@@ -29,7 +27,7 @@ async function post(session: ClientHttp2Session, body: string | Buffer, more = {
   return { status: Number(headers[":status"]), type: String(headers["content-type"]), body: text };
 }
 
-test("requests of one connection get their own responses as these become ready", timeouts, async () => {
+test("requests of one connection get their own responses as these become ready", async () => {
   const waiting: { readonly body: string; readonly respond: Respond }[] = [];
   const handle = ({ body, headers }: { body: Buffer; headers: object }, respond: Respond): void => {
     assert.match(String((headers as { host: string }).host), /^127\.0\.0\.1:\d+$/, "what is signed as the host");
@@ -45,7 +43,7 @@ test("requests of one connection get their own responses as these become ready",
   });
 });
 
-test("an oversized body is rejected, and an idle connection is closed", timeouts, async () => {
+test("an oversized body is rejected, and an idle connection is closed", async () => {
   await withServer({ limits: { bodyBytesMax: 100_000, keepAliveMs: 100 } }, async ({ port, handled }) => {
     const session = connect(`http://127.0.0.1:${port}`);
     session.on("error", () => {});
@@ -56,7 +54,7 @@ test("an oversized body is rejected, and an idle connection is closed", timeouts
   });
 });
 
-test("oversized headers are rejected in the first request, which precedes the settings", timeouts, async () => {
+test("oversized headers are rejected in the first request, which precedes the settings", async () => {
   await withServer({}, async ({ port, handled }) => {
     const session = connect(`http://127.0.0.1:${port}`);
     assert.equal((await post(session, "{}", { "x-long": "a".repeat(17_000) })).status, 431);
@@ -66,7 +64,7 @@ test("oversized headers are rejected in the first request, which precedes the se
   });
 });
 
-test("the SDK's client of Kinesis works as it is", timeouts, async () => {
+test("the SDK's client of Kinesis works as it is", async () => {
   const handleOther = ({ headers }: { headers: Readonly<Record<string, string | undefined>> }, respond: Respond): boolean => {
     respond({ status: 200, body: JSON.stringify({ StreamNames: [headers["x-amz-target"]], HasMoreStreams: false }) });
     return true;
@@ -79,7 +77,7 @@ test("the SDK's client of Kinesis works as it is", timeouts, async () => {
   });
 });
 
-test("a client that stalls after the preface is disconnected, immediately if it half-closes", timeouts, async () => {
+test("a client that stalls after the preface is disconnected, immediately if it half-closes", async () => {
   const limits = { headersTimeoutMs: 200, timeoutCheckMs: 50 };
   await withServer({ limits }, async ({ port, server }) => {
     const [waits, leaves] = await Promise.all(["PRI * HTTP/2.0\r\n", "PRI * HTTP/2.0\r\n\r\n"].map(async (beginning) => {
@@ -98,7 +96,7 @@ test("a client that stalls after the preface is disconnected, immediately if it 
   });
 });
 
-test("a request is served while 24 MB of responses wait for the client", timeouts, async () => {
+test("a request is served while 24 MB of responses wait for the client", async () => {
   const long = Buffer.alloc(4 << 20, "a");
   await withServer({ handle: (_request, respond) => respond({ status: 200, body: long }) }, async ({ port }) => {
     const session = connect(`http://127.0.0.1:${port}`);
@@ -114,7 +112,7 @@ test("a request is served while 24 MB of responses wait for the client", timeout
   });
 });
 
-test("an idle connection ends with GOAWAY, after its time and when the server drains", timeouts, async () => {
+test("an idle connection ends with GOAWAY, after its time and when the server drains", async () => {
   for (const keepAliveMs of [100, 60_000]) {
     await withServer({ limits: { keepAliveMs } }, async ({ port, server }) => {
       const session = connect(`http://127.0.0.1:${port}`);

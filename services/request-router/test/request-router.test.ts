@@ -56,7 +56,7 @@ function signedRequest(accessKeyId: string): RouterRequest {
   };
 }
 
-test("a valid key is accepted by a router that did not know it when the request arrived", { timeout: 20_000 }, async (context) => {
+test("a valid key is accepted by a router that did not know it when the request arrived", async (context) => {
   const { router, sendMap } = startRouter();
   context.after(() => router.stop(() => {}));
   const answers = [router.handle(signedRequest("made")), router.handle(signedRequest("invented"))];
@@ -66,7 +66,7 @@ test("a valid key is accepted by a router that did not know it when the request 
   assert.match(String(invented?.body), /UnrecognizedClientException/);
 });
 
-test("a router keeps pinging the current nodes, and no retired one", { timeout: 20_000 }, async (context) => {
+test("a router keeps pinging the current nodes, and no retired one", async (context) => {
   const nodeOf = (number: number, more: object = {}) =>
     ({ number, name: `node-${number}`, zone: `az-${number}`, endpoint: "127.0.0.1:1", incarnation: "", state: "up", ...more });
   const { router, asked, sendMap } = startRouter([nodeOf(2), nodeOf(3, { retired: true })]);
@@ -76,7 +76,7 @@ test("a router keeps pinging the current nodes, and no retired one", { timeout: 
   assert.ok(!asked.includes("node-3"));
 });
 
-test("a router without a map keeps pinging the nodes that it was started with", { timeout: 20_000 }, async (context) => {
+test("a router without a map keeps pinging the nodes that it was started with", async (context) => {
   const { router, asked } = startRouter();
   context.after(() => router.stop(() => {}));
   while (asked.length < 2) await new Promise(setImmediate);

@@ -86,7 +86,7 @@ async function understand(requests: readonly string[]): Promise<readonly Underst
 const letIn = { kind: "ok", accessKeyId: "AKIDEXAMPLE", region: "eu-central-1" };
 
 for (const { client, headers, attempts, signed, first } of sdkRequests) {
-  test(`${client}: all attempts of a call are one write, and later ones are known as such`, { timeout: 20_000 }, async () => {
+  test(`${client}: all attempts of a call are one write, and later ones are known as such`, async () => {
     const texts = await Promise.all(attempts.map((attempt) => sign({ ...headers, ...attempt }, signed)));
     const understood = await understand(texts);
     for (const { access } of understood) assert.partialDeepStrictEqual(access, letIn);
@@ -101,7 +101,7 @@ for (const { client, headers, attempts, signed, first } of sdkRequests) {
 }
 
 for (const { client, headers } of withoutInvocation) {
-  test(`${client}: each request is a write of its own`, { timeout: 20_000 }, async () => {
+  test(`${client}: each request is a write of its own`, async () => {
     const text = await sign(headers, ["x-amz-target"]);
     const [one, two] = await understand([text, text]) as [Understood, Understood];
     assert.partialDeepStrictEqual(one.access, letIn);
@@ -126,14 +126,14 @@ const recorded = ["attempt=1", "ttl=20261218T155747Z; attempt=2; max=10"].map((a
   "Content-Length": String(Buffer.byteLength(body)),
 }));
 
-test("recorded requests of botocore are accepted with their original signature", { timeout: 20_000 }, async () => {
+test("recorded requests of botocore are accepted with their original signature", async () => {
   const [first, second] = await understand(recorded) as [Understood, Understood];
   assert.partialDeepStrictEqual([first.access, second.access], [letIn, letIn]);
   assert.deepEqual(second.identity.token, first.identity.token);
   assert.deepEqual([first.identity.attempt, second.identity.attempt], [0, 1000]);
 });
 
-test("a request is identified the same way if it is chunked or expects 100 Continue", { timeout: 20_000 }, async () => {
+test("a request is identified the same way if it is chunked or expects 100 Continue", async () => {
   const own = { "amz-sdk-invocation-id": "one", "amz-sdk-request": "attempt=1; max=3" };
   const plain = await sign(own, ["content-type", "x-amz-target"]);
   const waiting = await sign({ ...own, Expect: "100-continue" }, ["content-type", "x-amz-target"]);

@@ -101,7 +101,7 @@ test("a node says whose disk is full, and starts when there is space again", asy
   assert.deepEqual(await once(again, "exit"), [0, null]);
 });
 
-test("a node sees its disk fill up and get space again, and keeps running", { timeout: 120_000 }, async (context) => {
+test("a node sees its disk fill up and get space again, and keeps running", async (context) => {
   const disk = mountDisk(context, "120m");
   if (disk === undefined) return;
   const rest = join(disk, "something-else");

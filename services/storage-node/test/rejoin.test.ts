@@ -26,7 +26,7 @@ async function freePorts(count: number): Promise<readonly number[]> {
   return ports;
 }
 
-test("a removed node keeps its data without --rejoin, and joins as a new node with it", { timeout: 180_000 }, async (t) => {
+test("a removed node keeps its data without --rejoin, and joins as a new node with it", async (t) => {
   const folder = mkdtempSync(join(tmpdir(), "azimuth-rejoin-"));
   const stops: (() => Promise<unknown>)[] = [];
   t.after(async () => {

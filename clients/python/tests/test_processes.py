@@ -122,7 +122,8 @@ def test_nothing_is_left_after_kill_9_during_a_search(project: pytest.Pytester, 
 
 
 def wait_until(condition: Callable[[], bool]) -> None:
-    deadline = time.monotonic() + 60
+    # The limit only ends a hang, and is that of test/wait.ts.
+    deadline = time.monotonic() + 300
     while not condition():
         assert time.monotonic() < deadline
         time.sleep(0.1)

@@ -74,7 +74,7 @@ export const areas: Readonly<Record<AreaName, Area>> = {
     tests: [
       ...inside("test/simulation", "experiment", "built-ins", "calculations."),
       ...inside("test/drills", "experiment-file.", "script-"),
-      "packages/cli/test/simulate.",
+      "packages/cli/test/simulate.", "test/upgrade/8b744dc3/",
     ],
     affects: ["console", "package"],
   },

@@ -28,8 +28,8 @@ export const tolerantFiles: readonly string[] = [
   "access/access", "access/ports", "cluster/abandoned-tour", "cluster/declared-tables", "cluster/locate",
   "cluster/outside-secrets", "cluster/replica-access", "cluster/tls", "console/drill-problems", "drills/report-pages",
 ].map((name) => `test/${name}.test.ts`);
-/** These run a drill with a service. */
-const timedUpgrade = /^test\/upgrade\/(d0f350f3|7367380e|00d26476)\//;
+/** These run a drill on real processes. */
+const timedUpgrade = /^test\/upgrade\/(d0f350f3|7367380e|00d26476|8b744dc3)\//;
 
 const processModules = ["node:child_process", "playwright-core"];
 const realTimeModules = ["node:timers/promises", "packages/foundation/src/real-clock.ts"];

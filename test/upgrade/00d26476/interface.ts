@@ -46,6 +46,11 @@ export function observeFiles(checkout: Checkout): Observations {
   };
 }
 
+/** Returns false for the members of a catch-up event, which only some starts have. */
+export function isAlwaysPresent(fact: string): boolean {
+  return !/events\[\]\.(bySnapshot|entries)$/.test(fact);
+}
+
 /** Returns the lines of a file, except its comments. */
 function linesOf({ folder }: Checkout, path: string): readonly string[] {
   return readFileSync(join(folder, path), "utf8").split(/\r?\n/).filter((line) => !line.startsWith("#"));

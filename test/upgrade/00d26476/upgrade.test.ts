@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { missingObservations, openRecording, startRecorded } from "../d0f350f3/replay.ts";
-import { observeCluster, observeFiles } from "./interface.ts";
+import { isAlwaysPresent, observeCluster, observeFiles } from "./interface.ts";
 
 const { checkout, recorded } = openRecording(import.meta.dirname);
 
@@ -15,9 +15,6 @@ test("a cluster of 00d26476 starts after a power cut", async (t) => {
 
   await t.test("its commands, its recorded drill file and its accepted problems give the same results", async () => {
     assert.match(recorded.observations["drill all"].join("\n"), / accepted: true$/m);
-    // These are the members of a catch-up event, which only some starts have.
-    const missing = missingObservations(recorded.observations, await observeCluster(checkout))
-      .filter((fact) => !/events\[\]\.(bySnapshot|entries)$/.test(fact));
-    assert.deepEqual(missing, []);
+    assert.deepEqual(missingObservations(recorded.observations, await observeCluster(checkout)).filter(isAlwaysPresent), []);
   });
 });

@@ -8,7 +8,7 @@ import { after, type TestContext } from "node:test";
 import { brotliDecompressSync } from "node:zlib";
 import { DynamoDB } from "@aws-sdk/client-dynamodb";
 import { root } from "../../../scripts/source-files.ts";
-import { Checkout } from "../a6441abb/checkout.ts";
+import { Checkout, type ClientOptions } from "../a6441abb/checkout.ts";
 import { missingFacts, type Observations } from "../a6441abb/interface.ts";
 import { eventually } from "../../wait.ts";
 import { addProject, readReport, startFlags } from "./interface.ts";
@@ -25,12 +25,7 @@ export function openRecording(source: string) {
 
 /** Starts the recorded cluster for the rest of the test, and checks its table and its backup. */
 export async function startRecorded(t: TestContext, checkout: Checkout, { at, backup }: { at: number; backup: string }): Promise<void> {
-  // The cluster and the commands run a minute after the recording, so that the result does not depend on today's date.
-  const systemClockOffset = at + 60_000 - Date.now();
-  process.env.NODE_OPTIONS = `--import=${import.meta.resolve("../a6441abb/earlier-clock.mjs")}`;
-  process.env.CLOCK_OFFSET_MS = String(systemClockOffset);
-  t.after(() => checkout.stop());
-  const db = new DynamoDB({ ...checkout.start(startFlags), systemClockOffset });
+  const db = new DynamoDB(startAfterRecording(t, checkout, at, startFlags));
   const expectItems = (TableName: string, ids: readonly string[]) => eventually(async () =>
     assert.deepEqual((await db.scan({ TableName, ConsistentRead: true })).Items?.map(({ id }) => id?.S).toSorted(), ids));
 
@@ -39,6 +34,16 @@ export async function startRecorded(t: TestContext, checkout: Checkout, { at, ba
     await db.restoreTableFromBackup({ TargetTableName: "Restored", BackupArn: backup });
     await expectItems("Restored", ["a"]);
   });
+}
+
+/** Starts the recorded cluster for the rest of the test. `at` is the time of the recording. */
+export function startAfterRecording(t: TestContext, checkout: Checkout, at: number, flags: string): ClientOptions {
+  // The cluster and the commands run a minute after the recording, so that the result does not depend on today's date.
+  const systemClockOffset = at + 60_000 - Date.now();
+  process.env.NODE_OPTIONS = `--import=${import.meta.resolve("../a6441abb/earlier-clock.mjs")}`;
+  process.env.CLOCK_OFFSET_MS = String(systemClockOffset);
+  t.after(() => checkout.stop());
+  return { ...checkout.start(flags), systemClockOffset };
 }
 
 export function missingObservations(recorded: Observations, observed: Observations): readonly string[] {

@@ -68,7 +68,12 @@ export async function checkLargeKey(checkout: Checkout, options: ClientOptions, 
   if (handles.shardIterator === undefined) return;
   await eventually(() => expectRecords(options, handles, atBothEnds));
   await db.restoreTableFromBackup({ BackupArn: handles.backup, TargetTableName: "Restored", GlobalSecondaryIndexOverride: [] });
-  await eventually(async () => assert.deepEqual(await readAll(db, { ...reads[1], TableName: "Restored" }), numbers));
+  await expectOriginalItems(db, "Restored");
+}
+
+/** Waits until a restored table has exactly the items that `storeLargeKey` wrote. */
+export async function expectOriginalItems(db: DynamoDB, restored: string): Promise<void> {
+  await eventually(async () => assert.deepEqual(await readAll(db, { ...reads[1], TableName: restored }), numbers));
 }
 
 /** Counts the boundaries in the router's cluster map. `begun` counts the unfinished splits within keys. */

@@ -10,6 +10,7 @@ import {
   PutItemCommand, RestoreTableToPointInTimeCommand, ScanCommand, UpdateContinuousBackupsCommand, waitUntilTableExists,
   type DynamoDBClient,
 } from "@aws-sdk/client-dynamodb";
+import { hangMs, until } from "../wait.ts";
 import { createClient, createTable } from "./load.ts";
 import { startTestCluster, type TestCluster } from "./test-cluster.ts";
 
@@ -47,12 +48,14 @@ test("a restore has the writes that follow those under a clock that was eight ho
   })();
   await azimuth("clock-jump", `leader of ${TableName}`, "--ms", "28800000");
   await azimuth("heal");
+  const healedAt = count;
   await sleep(500);
+  await Promise.race([writing, until("writes follow the healing", () => count > healedAt + 1)]);
   isOver = true;
   await writing;
   await client.send(new RestoreTableToPointInTimeCommand(
     { SourceTableName: TableName, TargetTableName: "restored", UseLatestRestorableTime: true }));
-  await waitUntilTableExists({ client, minDelay: 1, maxDelay: 1, maxWaitTime: 60 }, { TableName: "restored" });
+  await waitUntilTableExists({ client, minDelay: 1, maxDelay: 1, maxWaitTime: hangMs / 1000 }, { TableName: "restored" });
   assert.equal((await client.send(new ScanCommand({ TableName: "restored", ConsistentRead: true }))).Count, count);
 });
 

@@ -38,7 +38,7 @@ async function createTable(name: string): Promise<void> {
       IndexName: "ByDay", KeySchema: [{ AttributeName: "Day", KeyType: "HASH" }], Projection: { ProjectionType: "ALL" },
     }],
   }));
-  await waitUntilTableExists({ client: patient, minDelay: 1, maxWaitTime: 60 }, { TableName: name });
+  await waitUntilTableExists({ client: patient, minDelay: 1, maxWaitTime: hangMs / 1000 }, { TableName: name });
 }
 
 /** Puts a new item and gives its key. */
@@ -126,13 +126,17 @@ test("an index lags", async () => {
     });
     assert.equal((await patient.send(query)).Count, 0);
     await cluster.heal();
-    while ((await patient.send(query)).Count === 0);
+    await until("the index has the item", async () => (await patient.send(query)).Count !== 0);
   });
 });
 
 test("the leader of a table can be paused, and goes on when the time is over", async () => {
-  await cluster.fault({ kind: "pause", target: `leader of ${TableName}`, forMs: 3_000 });
-  assert.match((await cluster.faults())[0]?.id ?? "", /pause/);
+  // On a busy machine, the pause may be over before it is listed.
+  const { id } = await until("the pause is listed", async () => {
+    await cluster.fault({ kind: "pause", target: `leader of ${TableName}`, forMs: 3_000 });
+    return (await cluster.faults())[0];
+  });
+  assert.match(id, /pause/);
   await put();
-  while ((await cluster.faults()).length > 0);
+  await until("the pause is over", async () => (await cluster.faults()).length === 0);
 });

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DynamoDB, paginateScan } from "@aws-sdk/client-dynamodb";
 import { startCluster, type StartClusterOptions } from "@azimuth/cli/start-cluster.ts";
+import { until } from "../wait.ts";
 import { modeOptions } from "./cluster-mode.ts";
 
 test("24 concurrent scans of 1 MB return every item", async (t) => {
@@ -25,7 +26,7 @@ test("24 concurrent scans of 1 MB return every item", async (t) => {
     for await (const { Count = 0 } of paginateScan({ client }, { TableName: "Things", Select: "COUNT", ConsistentRead })) items += Count;
     return items;
   };
-  while (await count(false) < 5000);
+  await until("an eventually consistent scan has every item", async () => await count(false) >= 5000);
 
   for (const isStrong of [false, true]) {
     const burst = { isOver: false };

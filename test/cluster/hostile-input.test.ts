@@ -11,7 +11,7 @@ import { GetItemCommand, PutItemCommand, type DynamoDBClient } from "@aws-sdk/cl
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import { networkOf } from "@azimuth/rpc/network-route.ts";
 import { createSigner } from "../../scripts/bench/sign.ts";
-import { eventually } from "../wait.ts";
+import { eventually, hangMs, until } from "../wait.ts";
 import { absurdRaft, absurdRequests } from "./absurd-messages.ts";
 import { tlsFolder } from "@azimuth/local-cluster/local-files.ts";
 import { callPeer, open, say, statusOf } from "./raw-clients.ts";
@@ -112,7 +112,8 @@ async function expectAllAlive(): Promise<void> {
   });
   for (const name of ended) await cluster.act("restart", name);
   await cluster.caughtUp();
-  while (statusOf(await say(endpoint, "GET /health HTTP/1.1\r\nHost: localhost\r\n\r\n", 500, /\r\n\r\n/)) !== 200) await wait(100);
+  await until("the router is healthy", async () =>
+    statusOf(await say(endpoint, "GET /health HTTP/1.1\r\nHost: localhost\r\n\r\n", hangMs, /\r\n\r\n/)) === 200);
   pids = await runningPids();
   assert.fail(lastLines.join("\n\n"));
 }
@@ -274,7 +275,7 @@ hostile("random requests that look right get an answer or a clear error", async 
   await fc.assert(fc.asyncProperty(anyRequest(), fc.boolean(), async ({ operation, input }, isSigned) => {
     const body = JSON.stringify(input);
     const target = { "X-Amz-Target": `DynamoDB_20120810.${operation}` };
-    const heard = await say(endpoint, isSigned ? signed(operation, body) : request(body, target), answerMs * 4);
+    const heard = await say(endpoint, isSigned ? signed(operation, body) : request(body, target), hangMs);
     const status = statusOf(heard) ?? 0;
     counts.set(status, (counts.get(status) ?? 0) + 1);
     assert.ok(status === 200 || status === 400, `${operation} ${body}: ${heard.text.slice(0, 400)}`);

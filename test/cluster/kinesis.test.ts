@@ -10,7 +10,7 @@ import {
 import {
   CreateStreamCommand, DescribeStreamSummaryCommand, GetRecordsCommand, GetShardIteratorCommand, KinesisClient, ListShardsCommand,
 } from "@aws-sdk/client-kinesis";
-import { until } from "../wait.ts";
+import { hangMs, until } from "../wait.ts";
 import { createClient } from "./load.ts";
 import { startTestCluster, type TestCluster } from "./test-cluster.ts";
 
@@ -19,6 +19,8 @@ const StreamName = "changes";
 const writers = 5;
 const rounds = Number(process.env["AZIMUTH_ROUNDS"] ?? 2);
 const darkMs = 2000;
+/** The last acknowledged version of each item. */
+const versionById = new Map<string, number>();
 
 let cluster: TestCluster;
 let client: DynamoDBClient;
@@ -36,7 +38,7 @@ before(async () => {
     TableName, BillingMode: "PAY_PER_REQUEST", AttributeDefinitions: [{ AttributeName: "id", AttributeType: "S" }],
     KeySchema: [{ AttributeName: "id", KeyType: "HASH" }],
   }));
-  await waitUntilTableExists({ client, maxWaitTime: 60, minDelay: 1, maxDelay: 1 }, { TableName });
+  await waitUntilTableExists({ client, maxWaitTime: hangMs / 1000, minDelay: 1, maxDelay: 1 }, { TableName });
 });
 
 after(async () => {
@@ -49,11 +51,12 @@ async function enable(): Promise<void> {
   const { StreamDescriptionSummary } = await kinesis.send(new DescribeStreamSummaryCommand({ StreamName }));
   const StreamArn = StreamDescriptionSummary?.StreamARN;
   await client.send(new EnableKinesisStreamingDestinationCommand({ TableName, StreamArn }));
-  for (let status = ""; status !== "ACTIVE"; await wait(100)) {
-    assert.notEqual(status, "ENABLE_FAILED");
+  await until("the destination is active", async () => {
     const described = await client.send(new DescribeKinesisStreamingDestinationCommand({ TableName }));
-    status = described.KinesisDataStreamDestinations?.[0]?.DestinationStatus ?? "";
-  }
+    const status = described.KinesisDataStreamDestinations?.[0]?.DestinationStatus;
+    assert.notEqual(status, "ENABLE_FAILED");
+    return status === "ACTIVE";
+  }, { pollMs: 100 });
 }
 
 /** Puts one version of an item after the other; the number of the last one. */
@@ -62,6 +65,7 @@ async function write(id: string, isStopped: () => boolean): Promise<number> {
   while (!isStopped()) {
     const Item = { id: { S: id }, version: { N: String(++version) } };
     await client.send(new PutItemCommand({ TableName, Item }));
+    versionById.set(id, version);
   }
   return version;
 }
@@ -101,6 +105,7 @@ test("a stream of Kinesis gets every change of a table while zones are killed", 
       await cluster.act("restart", zone);
       await cluster.caughtUp();
     }
+    await until("each item has more versions than there are rounds", () => ids.every((id) => (versionById.get(id) ?? 0) > rounds));
   } finally {
     isStopped = true;
   }
@@ -116,5 +121,4 @@ test("a stream of Kinesis gets every change of a table while zones are killed", 
       .filter((version) => !found.get(id)?.has(version));
     assert.deepEqual(missing, [], `of ${versions[place]} changes of ${id}`);
   }
-  assert.ok(versions.every((version) => version > rounds), String(versions));
 });

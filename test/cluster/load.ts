@@ -13,6 +13,7 @@ import { createCountersWorkload } from "@azimuth/workloads/counters.ts";
 import { createRegistersWorkload } from "@azimuth/workloads/registers.ts";
 import { createVersionChainWorkload } from "@azimuth/workloads/version-chain.ts";
 import type { Workload, WorkloadContext } from "@azimuth/workloads/workload.ts";
+import { hangMs, until } from "../wait.ts";
 
 export interface Endpoint {
   readonly url: string;
@@ -53,7 +54,7 @@ export async function createTable(client: sdk.DynamoDBClient, TableName: string)
     AttributeDefinitions: [{ AttributeName: "id", AttributeType: "S" }],
     KeySchema: [{ AttributeName: "id", KeyType: "HASH" }],
   }));
-  await sdk.waitUntilTableExists({ client, maxWaitTime: 30, minDelay: 1, maxDelay: 1 }, { TableName });
+  await sdk.waitUntilTableExists({ client, maxWaitTime: hangMs / 1000, minDelay: 1, maxDelay: 1 }, { TableName });
 }
 
 export class Load {
@@ -87,6 +88,12 @@ export class Load {
   /** Calls that have failed after retries so far. */
   get failed(): number {
     return this.#failures.length;
+  }
+
+  /** Waits until `count` more calls have ended. A busy machine completes few of them in a fixed time. */
+  async untilCalls(count: number): Promise<void> {
+    const total = this.#calls.length + count;
+    await until(`${count} more calls have ended`, () => this.#calls.length >= total);
   }
 
   /** Longest call that was under way at or begun within `windowMs` after `at`, in milliseconds. */

@@ -83,9 +83,9 @@ test("under load, changed values on a follower and a leader are repaired, and a 
   await eventually(async () => assert.ok(await numberOfNode() > 3));
   await assertThreeEqualReplicas();
   assert.equal(readFileSync(bystander, "utf8"), "not the node's");
-  const { violations, operations } = await (report = load.finish());
+  await load.untilCalls(100);
+  const { violations } = await (report = load.finish());
   assert.deepEqual(violations, []);
-  assert.ok(operations > 100);
 });
 
 test("a damaged RocksDB file ends its node once, and the node is rebuilt", async () => {

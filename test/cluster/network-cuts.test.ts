@@ -2,8 +2,8 @@
 // acknowledged write and no call, and the status tells who is cut off until they are joined again.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { setTimeout as wait } from "node:timers/promises";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
+import { eventually } from "../wait.ts";
 import { sever } from "./survive.ts";
 import { startTestCluster, type TestCluster } from "./test-cluster.ts";
 
@@ -19,13 +19,12 @@ after(async () => {
 
 const statesOf = ({ zones }: ClusterStatus) => zones.map(({ state }) => state);
 
-/** What the status says once it is settled; its last word when it never says that. */
-async function zonesBecome(expected: readonly string[]): Promise<ClusterStatus> {
-  for (let rounds = 300; ; rounds--) {
+function zonesBecome(expected: readonly string[]): Promise<ClusterStatus> {
+  return eventually(async () => {
     const status = await cluster.overview();
-    if (rounds === 0 || statesOf(status).join() === expected.join()) return status;
-    await wait(100);
-  }
+    assert.deepEqual(statesOf(status), expected);
+    return status;
+  }, { pollMs: 100 });
 }
 
 test("nothing acknowledged is lost or doubled while nodes and zones are cut off", async (context) => {
@@ -40,9 +39,8 @@ test("a zone that was cut off stays so over a restart, and the status says from 
   await cluster.act("kill", "az-2");
   await cluster.act("restart", "az-2");
   const cut = await zonesBecome(["up", "cut off", "up"]);
-  assert.deepEqual(statesOf(cut), ["up", "cut off", "up"]);
   assert.deepEqual(cut.zones[1]?.cutOffFrom, ["az-1", "az-3", "router-1"]);
   await cluster.act("heal", "az-2");
-  assert.deepEqual(statesOf(await zonesBecome(["up", "up", "up"])), ["up", "up", "up"]);
+  await zonesBecome(["up", "up", "up"]);
   await cluster.caughtUp();
 });

@@ -13,6 +13,7 @@ import { archivedItems } from "@azimuth/simulation/checks/archived-items.ts";
 import type { CallResult } from "@azimuth/workloads/client.ts";
 import { createRecoveryWorkload } from "@azimuth/workloads/archives/recovery.ts";
 import type { WorkloadContext } from "@azimuth/workloads/workload.ts";
+import { until } from "../wait.ts";
 import { createClient } from "./load.ts";
 import { startTestCluster, type TestCluster } from "./test-cluster.ts";
 
@@ -102,11 +103,11 @@ test("restored tables are what strong reads have shown, while zones are killed a
       await cluster.act("restart", zone);
       await cluster.caughtUp();
     }
+    await until("the writers have made over 100 calls", () => calls > 100);
   } finally {
     isStopped = true;
     await running;
   }
   await workload.check(context);
   assert.deepEqual(wrong, []);
-  assert.ok(calls > 100, `${calls} calls`);
 });

@@ -12,7 +12,7 @@ import {
 } from "@aws-sdk/client-dynamodb";
 import type { PartitionView } from "@azimuth/operator/cluster-status.ts";
 import { firstToken, lastToken, nextToken, previousToken, splitTokenRange } from "@azimuth/placement/token.ts";
-import { until } from "../wait.ts";
+import { hangMs, until } from "../wait.ts";
 import { startTestCluster, type TestCluster } from "./test-cluster.ts";
 import { createClient } from "./load.ts";
 
@@ -46,7 +46,7 @@ before(async () => {
     }],
     BillingMode: "PAY_PER_REQUEST",
   }));
-  await waitUntilTableExists({ client, maxWaitTime: 30, minDelay: 1, maxDelay: 1 }, { TableName });
+  await waitUntilTableExists({ client, maxWaitTime: hangMs / 1000, minDelay: 1, maxDelay: 1 }, { TableName });
 });
 
 after(async () => {

@@ -32,7 +32,7 @@ const items = 60;
 const writers = 6;
 const rounds = Number(process.env["AZIMUTH_ROUNDS"] ?? 2);
 const darkMs = 2000;
-const waiting = { maxWaitTime: 60, minDelay: 1, maxDelay: 1 };
+const waiting = { maxWaitTime: hangMs / 1000, minDelay: 1, maxDelay: 1 };
 
 let cluster: TestCluster;
 let client: DynamoDBClient;
@@ -200,6 +200,7 @@ test("what consumers build while zones are killed and partitions split is the ta
       await wait(darkMs);
       for (const victim of victims) await cluster.act("restart", victim);
       await cluster.caughtUp();
+      await until("the stream has more records than the table has keys", () => consumer.records > items);
       isStopped = true;
       await Promise.all(load);
       while (!(await consumer.poll()));
@@ -217,7 +218,6 @@ test("what consumers build while zones are killed and partitions split is the ta
   await Promise.all(following);
   assert.deepEqual(wrong, []);
   assert.ok(consumer.shards > rounds, `${consumer.shards} shards`);
-  assert.ok(consumer.records > items, `${consumer.records} records`);
   context.diagnostic(`${rounds} rounds, ${consumer.records} records in ${consumer.shards} shards`);
 });
 

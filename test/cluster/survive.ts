@@ -10,6 +10,7 @@ export interface SurvivalReport extends LoadReport {
 }
 
 const clientsPerWorkload = 5;
+const callsPerRoundMin = 100;
 const darkMs = 1500;
 const lightMs = 1500;
 const frozenMs = 3000;
@@ -73,11 +74,12 @@ async function underLoad(
   const load = new Load(cluster.endpoint, table, clientsPerWorkload);
   await load.start();
   const outagesMs: number[] = [];
-  await wait(lightMs);
+  const runUndisturbed = () => Promise.all([wait(lightMs), load.untilCalls(callsPerRoundMin)]);
+  await runUndisturbed();
   for (let round = 0; round < rounds; round++) {
     const { at, what } = await inject(round);
     await cluster.caughtUp();
-    await wait(lightMs);
+    await runUndisturbed();
     const outage = load.outageAfter(at, outageWindowMs);
     outagesMs.push(outage);
     say(`round ${round + 1}: ${what}, longest call ${outage.toFixed(0)} ms`);

@@ -6,6 +6,7 @@ import {
   CreateTableCommand, DeleteTableCommand, type DynamoDBClient, GetItemCommand, PutItemCommand, TagResourceCommand,
   UpdateTableCommand, UpdateTimeToLiveCommand, waitUntilTableExists, waitUntilTableNotExists,
 } from "@aws-sdk/client-dynamodb";
+import { hangMs } from "../wait.ts";
 import { startTestCluster, type TestCluster } from "./test-cluster.ts";
 import { createClient } from "./load.ts";
 
@@ -35,9 +36,9 @@ const Item = { id: { S: "a" } };
 test("a waiter looks once for a table that is made, and once for one that is deleted", async (context) => {
   const send = context.mock.method(client, "send");
   assert.equal((await create("waited")).TableDescription?.TableStatus, "CREATING");
-  await waitUntilTableExists({ client, maxWaitTime: 60 }, { TableName: "waited" });
+  await waitUntilTableExists({ client, maxWaitTime: hangMs / 1000 }, { TableName: "waited" });
   await client.send(new DeleteTableCommand({ TableName: "waited" }));
-  await waitUntilTableNotExists({ client, maxWaitTime: 60 }, { TableName: "waited" });
+  await waitUntilTableNotExists({ client, maxWaitTime: hangMs / 1000 }, { TableName: "waited" });
   assert.equal(send.mock.callCount(), 4, "CreateTable and DeleteTable are each followed by one DescribeTable");
 });
 

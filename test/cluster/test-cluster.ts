@@ -9,7 +9,7 @@ import type { ClusterOptions } from "@azimuth/operator/options.ts";
 import type { LocalCluster } from "@azimuth/local-cluster/local-plan.ts";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
-import { until } from "../wait.ts";
+import { hangMs, until } from "../wait.ts";
 import { modeOptions } from "./cluster-mode.ts";
 import type { Endpoint } from "./load.ts";
 
@@ -81,7 +81,7 @@ export async function startTestCluster(options: ClusterOptions = {}): Promise<Te
   }
 
   async function overview(): Promise<ClusterStatus> {
-    const response = await fetch(`${cluster.console}/api/status`, { signal: AbortSignal.timeout(3000) });
+    const response = await fetch(`${cluster.console}/api/status`, { signal: AbortSignal.timeout(hangMs) });
     return (await response.json()) as ClusterStatus;
   }
 

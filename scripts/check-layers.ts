@@ -117,8 +117,9 @@ function checkImport(path: string, owner: string | undefined, target: string): s
 
 function checkRelativeImport(path: string, owner: string | undefined, target: string): string | undefined {
   if (owner === undefined) return undefined;
-  const reached = packageOf(posix.join(posix.dirname(path), target));
-  return reached === owner ? undefined : `reaches out of its package: ${target}`;
+  const reached = posix.join(posix.dirname(path), target);
+  if (isTest(path) && reached === "test/wait.ts") return undefined;
+  return packageOf(reached) === owner ? undefined : `reaches out of its package: ${target}`;
 }
 
 /** Returns whether a file re-exports from other files, or is named like a barrel file. */

@@ -72,6 +72,13 @@ test("barrel files, whole packages, unknown packages and relative imports across
   assert.match(violations("packages/newcomer/src/a.ts", 'import "./b.ts";\n').join(), /no layer/);
 });
 
+test("only the tests of a package may import the helper for waits, and no other file of test/", () => {
+  const importOf = (name: string): string => `import { a } from "../../../test/${name}.ts";\n`;
+  assert.deepEqual(violations("packages/rpc/test/a.test.ts", importOf("wait")), []);
+  assert.match(violations("packages/rpc/test/a.test.ts", importOf("cluster/load")).join(), /reaches out/);
+  assert.match(violations("packages/rpc/src/a.ts", importOf("wait")).join(), /reaches out/);
+});
+
 test("long lines, to-do markers and files without an opening comment are found", () => {
   const path = "packages/raft/src/core.ts";
   const word = ["TO", "DO"].join("");

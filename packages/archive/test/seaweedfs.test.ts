@@ -8,9 +8,9 @@ import { createServer, type AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { setTimeout as wait } from "node:timers/promises";
 import { CreateBucketCommand, S3Client } from "@aws-sdk/client-s3";
 import { utf8 } from "@azimuth/foundation/bytes.ts";
+import { eventually } from "../../../test/wait.ts";
 import type { S3Settings } from "../src/bucket-flags.ts";
 import { readWhole } from "../src/object-store.ts";
 import { createRealS3Store } from "../src/real-s3-store.ts";
@@ -79,13 +79,6 @@ async function freePorts(count: number): Promise<readonly number[]> {
 async function makeBucket({ endpoint, region }: S3Settings): Promise<string> {
   const Bucket = `bucket-${++buckets}`;
   const client = new S3Client({ endpoint, region, credentials: { ...credentials }, forcePathStyle: true, defaultsMode: "legacy" });
-  for (let attempt = 1; ; attempt++) {
-    try {
-      await client.send(new CreateBucketCommand({ Bucket }));
-      return Bucket;
-    } catch (error) {
-      if (attempt === 120) throw error;
-      await wait(500);
-    }
-  }
+  await eventually(() => client.send(new CreateBucketCommand({ Bucket })), { pollMs: 500 });
+  return Bucket;
 }

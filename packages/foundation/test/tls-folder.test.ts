@@ -8,6 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test, type TestContext } from "node:test";
 import { connect } from "node:tls";
+import { until } from "../../../test/wait.ts";
 import { type LogFields, silentLogger } from "../src/logger.ts";
 import { memberName, operatorName } from "../src/tls/member-names.ts";
 import { checkTlsFolder, issuedCertificates, publicCertificates, requireAuthority } from "../src/tls/real-certificates.ts";
@@ -25,15 +26,8 @@ const folderOf = (files: Record<string, string>): string => mountSecret(mkdtempS
 
 function recordingLog() {
   const warnings: LogFields[] = [];
-  let written = (): void => {};
-  const warn = (message: string, fields?: LogFields): void => {
-    warnings.push({ message, ...fields });
-    written();
-  };
-  const until = async (count: number): Promise<void> => {
-    while (warnings.length < count) await new Promise<void>((resolve) => (written = resolve));
-  };
-  return { log: { ...silentLogger, warn }, warnings, until };
+  const warn = (message: string, fields?: LogFields): void => void warnings.push({ message, ...fields });
+  return { log: { ...silentLogger, warn }, warnings };
 }
 
 function isGreeted(socket: Socket): Promise<boolean> {
@@ -108,7 +102,7 @@ test("an outside authority's other certificates are not members, and each refusa
     issuedCertificates(folderOf(secretOf(ca)), ["db.example.com"])(), issuedAt(ca, Date.now() - 2 * dayMs), makeIssued(makeAuthority()), {},
   ];
   for (const stranger of strangers) assert.equal(await member.admits(stranger, ca), false);
-  await member.until(4);
+  await until("four refusals are logged", () => member.warnings.length >= 4);
   assert.deepEqual(member.warnings.map(({ peer, reason }) => `${peer}: ${reason}`), [
     "the peer's certificate lacks the DNS name of the cluster's members", "the peer's certificate or its authority has expired",
     "the peer's certificate is not from a trusted authority", "the peer sent no certificate",

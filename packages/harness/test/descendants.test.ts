@@ -6,9 +6,9 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test, type TestContext } from "node:test";
-import { setTimeout as wait } from "node:timers/promises";
 import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
+import { hangMs, until } from "../../../test/wait.ts";
 import { findMembers, type Lineage, type ProcessEntry } from "../src/programs/descendants.ts";
 import type { ProgramExit, ProgramSpec } from "../src/programs/program.ts";
 import { listFromPs, listProcesses } from "../src/programs/real-process-table.ts";
@@ -23,7 +23,7 @@ const name = process.argv[2];
 process.once("SIGTERM", () => setTimeout(() => (writeFileSync(name + ".flushed", ""), process.exit()), 500));
 writeFileSync(name + ".new", String(process.pid));
 renameSync(name + ".new", name);
-setTimeout(() => {}, 60_000);`;
+setTimeout(() => {}, ${2 * hangMs});`;
 /** `manager NAME MODE` starts a server in a session of its own. */
 const manager = `const [name, mode] = process.argv.slice(2);
 const child = require("node:child_process").spawn(process.execPath, ["server.cjs", name],
@@ -45,14 +45,10 @@ function prepare(context: TestContext) {
       return program;
     },
     pidsOf: (...names: string[]) => Promise.all(names.map(async (name) => {
-      await until(() => existsSync(join(folder, name)), `${name} starts`);
+      await until(`${name} starts`, () => existsSync(join(folder, name)));
       return Number(readFileSync(join(folder, name), "utf8"));
     })),
   };
-}
-
-async function until(isMet: () => boolean, what: string): Promise<void> {
-  for (const giveUpAt = Date.now() + 30_000; !isMet(); await wait(20)) assert.ok(Date.now() < giveUpAt, what);
 }
 
 function stateOf(pid: number): string {
@@ -60,7 +56,7 @@ function stateOf(pid: number): string {
   return state === "Z" ? "ended" : state === "T" ? "paused" : "running";
 }
 
-const untilAll = (pids: readonly number[], state: string) => until(() => pids.every((pid) => stateOf(pid) === state), `all are ${state}`);
+const untilAll = (pids: readonly number[], state: string) => until(`all are ${state}`, () => pids.every((pid) => stateOf(pid) === state));
 
 test("a process belongs to a program by its group, marker, parent or identity, but not by a reused id", () => {
   const entry = (pid: number, own: Partial<ProcessEntry> = {}): ProcessEntry =>

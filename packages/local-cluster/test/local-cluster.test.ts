@@ -7,6 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test, type TestContext } from "node:test";
 import { createFetchJson } from "@azimuth/operator/http-client.ts";
+import { until } from "../../../test/wait.ts";
 import { agentReport } from "../src/local-agent.ts";
 import { startLocalCluster, stopLocalCluster } from "../src/local-cluster.ts";
 import { credentialsFile, readCredentials, readLocalCluster, writeLocalCluster } from "../src/local-files.ts";
@@ -106,7 +107,7 @@ test("the orphans of a killed agent are killed by the next start", linuxOnly, as
   const agentPid = Number(readFileSync(`/proc/${nodePid}/stat`, "utf8").split(") ")[1]?.split(" ")[1]);
   process.kill(agentPid, "SIGKILL");
   const fetchJson = createFetchJson();
-  while ((await agentReport(fetchJson, first.cluster)) !== undefined);
+  await until("the agent has ended", async () => (await agentReport(fetchJson, first.cluster)) === undefined);
   const second = await startLocalCluster(options);
   assert.deepEqual(second.killedOrphans.toSorted(), ["console", "node-1", "node-2", "node-3", "router-1"]);
   assert.equal(existsSync(`/proc/${nodePid}/cmdline`) ? readFileSync(`/proc/${nodePid}/cmdline`, "utf8") : "", "");
@@ -140,7 +141,7 @@ test("a start reports a full disk, and restarts everything once there is space",
     (await agentReport(createFetchJson(), cluster))?.processes.filter(({ kind }) => kind === "storage-node") ?? [];
   writeFileSync(full, "");
   for (const { pid } of await nodes()) process.kill(pid ?? 0, "SIGKILL");
-  while ((await nodes()).some(({ state, starts }) => state === "running" && starts === 1));
+  await until("the nodes have ended", async () => !(await nodes()).some(({ state, starts }) => state === "running" && starts === 1));
   await assert.rejects(startLocalCluster(options), /^ClusterError: The disk that .* is on is full; free some space and start again/);
 
   rmSync(full);

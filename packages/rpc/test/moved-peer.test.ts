@@ -6,6 +6,7 @@ import { test } from "node:test";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import type { Lookup } from "@azimuth/rpc/address-book.ts";
 import { defaultTransportLimits } from "@azimuth/rpc/limits.ts";
+import { until } from "../../../test/wait.ts";
 import { GrpcWorld } from "./grpc-world.ts";
 
 const limits = { ...defaultTransportLimits, silenceMsMax: 200, dialTimeoutMs: 500, retryPauseMaxMs: 50, closeTimeoutMs: 50 };
@@ -51,11 +52,7 @@ test("a half-open connection is given up, and the first dial after a move finds 
   const lookup: Lookup = (_, done) => clock.defer(done.bind(undefined, address));
   const { transport } = await dialing.start("router-1", { listen: false, limits, lookup });
   transport.setRoute("node-1", `node-1.invalid:${old.port}`);
-  const connected = async (): Promise<void> => {
-    for (const limit = clock.now() + 15_000; !transport.isConnected("node-1"); assert.ok(clock.now() < limit)) {
-      await new Promise<void>((done) => clock.after(5, done));
-    }
-  };
+  const connected = () => until("node-1 is connected", () => transport.isConnected("node-1"), { pollMs: 5 });
   const pings = clock.every(20, () => transport.send("node-1", { kind: "heartbeats", beats: [] }));
   t.after(() => pings.cancel());
   await connected();

@@ -7,6 +7,7 @@ import { test, type TestContext } from "node:test";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import { listen } from "@azimuth/harness/guard/real-listeners.ts";
 import { sleep } from "@azimuth/harness/sleep.ts";
+import { until } from "../../../test/wait.ts";
 import { linkCondition, startsFailover, type InstanceFault } from "../src/instances/conditions.ts";
 import { loadSilence, readClientEnds, type SetSilent } from "../src/network/real-silence.ts";
 import { openControlledGateway } from "./controlled-gateway.ts";
@@ -49,7 +50,8 @@ async function openEcho(context: TestContext, setSilent: SetSilent | undefined) 
       return socket;
     },
     async untilStates(expected: string) {
-      while ([...gateway.seen.states].filter((state) => state !== "idle").sort().join() !== expected) await sleep(clock, 20);
+      await until(`the states are "${expected}"`, () =>
+        [...gateway.seen.states].filter((state) => state !== "idle").sort().join() === expected, { pollMs: 20 });
     },
   };
 }
@@ -128,7 +130,7 @@ test("a link is idle until it carries data, and a request to SQS is noted also a
   const link = await openEcho(context, undefined);
   const socket = link.open();
   for (const service of ["s3", "sqs"]) {
-    while (!link.states.has("idle")) await sleep(clock, 20);
+    await until("the link is idle", () => link.states.has("idle"));
     socket.write(`POST / HTTP/1.1\r\nHost: a\r\nAuthorization: AWS4-HMAC-SHA256 Credential=a/20260101/us-east-1/${service}/aws4_request, `);
     await once(socket, "data");
     assert.deepEqual([link.states.has("idle"), link.states.has("using SQS")], [false, service === "sqs"]);

@@ -1,6 +1,7 @@
 // Drives the Cluster page in Chromium while a service is in the zones. The test plays the service's runner.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { until } from "../../../test/wait.ts";
 import { assertAccessible } from "./accessibility.ts";
 import { needsBrowser } from "./browser.ts";
 import { members } from "./scripted-service.ts";
@@ -16,10 +17,10 @@ test("on a laptop's screen, one button runs all scenarios, and a failure shows w
   await page.getByLabel("Flaw of the shop").selectOption("<b>x</b>");
   await page.getByRole("button", { name: "Try every failure" }).click();
   await page.waitForSelector("#drill [data-key=stop]");
-  while (runner.order === undefined) await page.waitForTimeout(50);
-  assert.partialDeepStrictEqual(runner.order, { kind: "all", value: "<b>x</b>" });
+  const order = await until("the runner has its order", () => runner.order);
+  assert.partialDeepStrictEqual(order, { kind: "all", value: "<b>x</b>" });
 
-  const { id } = runner.order;
+  const { id } = order;
   const findings = Array.from({ length: 40 }, (_, at) => ({ tone: at === 0 ? "bad" : "plain", sentence: `<i>Lost</i>: ${at} orders.` }));
   await post("drills/progress", { id, name: "all", began: 1, phase: "faults", sentence: "2 of 14", findings });
   await post("drills/upload", { id, offset: 0, text: "<h1>first</h1>", length: 14 });

@@ -7,6 +7,7 @@ import { test, type TestContext } from "node:test";
 import { silentLogger } from "@azimuth/foundation/logger.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import { startHttpServer } from "@azimuth/operator/http-server.ts";
+import { until } from "../../../test/wait.ts";
 import { createRealProcesses } from "../src/real-processes.ts";
 import { createSupervisor } from "../src/supervisor.ts";
 
@@ -75,11 +76,6 @@ function stateLetter(pid: number): string {
   return readFileSync(`/proc/${pid}/stat`, "utf8").split(") ")[1]?.[0] ?? "";
 }
 
-/** Polls, because signals take effect with a delay. */
-async function until(condition: () => boolean): Promise<void> {
-  while (!condition()) await new Promise<void>((resolve) => setImmediate(resolve));
-}
-
 function isAlive(pid: number): boolean {
   try {
     process.kill(pid, 0);
@@ -98,9 +94,9 @@ test("a real process is started, paused, resumed, killed and restarted by its pi
   assert.equal(readFileSync(pidFile, "utf8"), `${first}\n`);
   if (process.platform === "linux") {
     await supervisor.pause("child");
-    await until(() => stateLetter(first) === "T");
+    await until("the child is paused", () => stateLetter(first) === "T");
     await supervisor.resume("child");
-    await until(() => stateLetter(first) !== "T");
+    await until("the child runs", () => stateLetter(first) !== "T");
   }
   await supervisor.kill("child");
   assert.ok(!isAlive(first), "the process is gone and reaped when kill returns");
@@ -137,7 +133,7 @@ test("a process whose files cannot be written is reported as exited with the rea
     await supervisor.start(file);
     const report = () => supervisor.list().find(({ name }) => name === file);
     const pid = report()?.pid ?? undefined;
-    await until(() => report()?.state === "exited");
+    await until("the process has exited", () => report()?.state === "exited");
     assert.match(report()?.lastExit ?? "", /ENOTDIR|EEXIST/);
     assert.equal(report()?.pid, null);
     if (pid !== undefined) assert.ok(!isAlive(pid));
@@ -150,7 +146,7 @@ test("a process that exited unexpectedly is reported with the error that ended i
   for (const name of ["logged", "bare"]) {
     await supervisor.start(name);
     const report = () => supervisor.list().find((one) => one.name === name);
-    await until(() => report()?.state === "exited");
+    await until("the process has exited", () => report()?.state === "exited");
     assert.deepEqual([report()?.lastExit, report()?.lastWords], ["code 1", "Error: the disk is on fire"]);
   }
   const complaints = passedOn.calls.map(({ arguments: [chunk] }) => String(chunk)).join("");

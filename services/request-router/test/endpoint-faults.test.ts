@@ -10,6 +10,7 @@ import { ActiveFaults, type DeliveredFault } from "@azimuth/faults/active-faults
 import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import { ownAgents } from "@azimuth/operator/request-record.ts";
+import { until } from "../../../test/wait.ts";
 import type { PipelineDeps } from "../src/pipeline-deps.ts";
 import { Recorder } from "../src/record/recorder.ts";
 import { createResponseFaultInjector } from "../src/response-faults.ts";
@@ -46,18 +47,14 @@ function withRouter(body: (world: ReturnType<typeof createRouter> & TestServer) 
   }, (server) => body({ ...router, ...server }));
 }
 
-async function until(condition: () => boolean): Promise<void> {
-  while (!condition()) await new Promise((resolve) => setImmediate(resolve));
-}
-
 test("a silent endpoint holds a request until its client gives up or the fault ends", () => withRouter(async (world) => {
   world.inject({ effect: "silent" });
   const [impatient, patient] = [world.connect().send(put("a")), world.connect().send(put("b"))];
-  await until(() => world.held() === 2);
+  await until("two requests are held", () => world.held() === 2);
   // The server closes a connection that sends nothing after the time for which it would tolerate a stalled request.
   await world.connect().closed;
   impatient.socket.destroy();
-  await until(() => world.held() === 1);
+  await until("one request is held", () => world.held() === 1);
   assert.equal(patient.socket.closed, false);
   world.clock.advance(10_000);
   await patient.closed;
@@ -70,7 +67,7 @@ test("requests beyond the limits of held requests are closed at once", () => wit
   world.inject({ effect: "silent" });
   await world.connect().send(put("x".repeat(1_000))).closed;
   for (const id of ["a", "b"]) world.connect().send(put(id));
-  await until(() => world.held() === 2);
+  await until("two requests are held", () => world.held() === 2);
   await world.connect().send(put("c")).closed;
   assert.equal(world.held(), 2);
 }));
@@ -104,9 +101,9 @@ test("over HTTP/2 a reset breaks the stream, and a held stream ends when it is c
   await once(send(), "error");
   world.inject({ effect: "silent" });
   const stream = send();
-  await until(() => world.held() === 1);
+  await until("one request is held", () => world.held() === 1);
   stream.close();
-  await until(() => world.held() === 0);
+  await until("no request is held", () => world.held() === 0);
   assert.deepEqual(world.log(), [[0, null], [0, "ClientDisconnected"]]);
   session.destroy();
 }));
@@ -114,9 +111,10 @@ test("over HTTP/2 a reset breaks the stream, and a held stream ends when it is c
 test("a stalled response has headers and no body, and the log tells who ended the wait", () => withRouter(async (world) => {
   world.inject({ effect: "stall" });
   const [impatient, patient] = [world.connect().send(put("a")), world.connect().send(put("b"))];
-  await until(() => world.held() === 2 && [impatient, patient].every(({ received }) => received.length > 0));
+  await until("both responses have begun", () =>
+    world.held() === 2 && [impatient, patient].every(({ received }) => received.length > 0));
   impatient.socket.destroy();
-  await until(() => world.held() === 1);
+  await until("one request is held", () => world.held() === 1);
   world.clock.advance(10_000);
   await patient.closed;
   assert.match(patient.received.toString(), /^HTTP\/1\.1 200 OK\r\n.*Content-Length: 2\r\n.*\r\n\r\n$/s);
@@ -127,9 +125,9 @@ test("a stalled response has headers and no body, and the log tells who ended th
 test("a trickling body arrives byte by byte, before the response to a pipelined request", () => withRouter(async (world) => {
   world.inject({ effect: "trickle", ms: 500 });
   const client = world.connect().send(put("a") + put("b"));
-  await until(() => world.held() === 2);
+  await until("two requests are held", () => world.held() === 2);
   for (const part of ["", " ", "  ", "   ", "   {"]) {
-    await until(() => client.received.toString().endsWith(`\r\n\r\n${part}`));
+    await until("the part has arrived", () => client.received.toString().endsWith(`\r\n\r\n${part}`));
     world.clock.advance(100);
   }
   for (const { body, headers } of [await client.response(), await client.response()]) {
@@ -141,9 +139,9 @@ test("a trickling body arrives byte by byte, before the response to a pipelined 
 test("a trickling response ends when its client gives up, and is completed when the fault ends", () => withRouter(async (world) => {
   world.inject({ effect: "trickle", ms: 20_000 }, 1_000);
   const [impatient, patient] = [world.connect().send(put("a")), world.connect().send(put("b"))];
-  await until(() => world.held() === 2);
+  await until("two requests are held", () => world.held() === 2);
   impatient.socket.destroy();
-  await until(() => world.held() === 1);
+  await until("one request is held", () => world.held() === 1);
   world.clock.advance(1_000);
   assert.deepEqual(JSON.parse(String((await patient.response()).body)), {});
   assert.deepEqual(world.records().map(({ status, bodyError }) => [status, bodyError]), [[0, "ClientDisconnected"], [200, undefined]]);

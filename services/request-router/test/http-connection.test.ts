@@ -4,10 +4,10 @@ import { once } from "node:events";
 import { connect as netConnect } from "node:net";
 import { test } from "node:test";
 import type { Respond } from "@azimuth/request-router/http-server.ts";
+import { until } from "../../../test/wait.ts";
 import { post, withServer } from "./http-client.ts";
 
 const get = "GET / HTTP/1.1\r\nHost: localhost\r\n";
-const turn = (): Promise<void> => new Promise((resolve) => void setImmediate(resolve));
 
 test("input that is not HTTP is rejected immediately, without waiting for more", async () => {
   await withServer({}, async ({ connect, handled }) => {
@@ -69,13 +69,13 @@ test("100 Continue is sent after earlier responses, and not if the body has alre
   await withServer({ handle: (_request, respond) => void waiting.push(respond) }, async ({ connect }) => {
     const [head] = post("{}", { Expect: "100-continue" }).split("{}") as [string];
     const client = connect().send(post("first") + head);
-    while (waiting.length < 1) await turn();
+    await until("the handler has the request", () => waiting.length >= 1);
     waiting[0]?.({ status: 200, body: "one" });
     assert.equal((await client.response()).body, "one");
     await client.until(/^HTTP\/1\.1 100 Continue\r\n\r\n$/);
     client.received = Buffer.alloc(0);
     client.send(`{}${post("{}", { Expect: "100-continue" })}`);
-    while (waiting.length < 3) await turn();
+    await until("the handler has three requests", () => waiting.length >= 3);
     for (const respond of waiting.slice(1)) respond({ status: 200, body: "more" });
     assert.deepEqual([(await client.response()).body, (await client.response()).body], ["more", "more"]);
   });
@@ -114,7 +114,7 @@ test("a client that does not read its responses gets backpressure", async () => 
   await withServer({ handle: (_request, respond) => respond({ status: 200, body }) }, async ({ connect, handled, port }) => {
     const client = netConnect(port, "127.0.0.1");
     client.write(post("1"));
-    while (handled.length < 1) await turn();
+    await until("the handler has the request", () => handled.length >= 1);
     // The socket's buffers are full, so the server reads no more from the client until it reads its response.
     client.write(post("2"));
     assert.equal((await connect().send(`${get}\r\n`).response()).status, 200);

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import type { Respond } from "@azimuth/request-router/http-server.ts";
+import { until } from "../../../test/wait.ts";
 import { post, type TestServer, type TestServerOptions, withServer } from "./http-client.ts";
 
 /** Runs a scenario against a server, then checks that nothing is in flight and that a valid request succeeds. */
@@ -10,7 +11,7 @@ function hostile(sentence: string, options: TestServerOptions, body: (world: Tes
   test(sentence, async () => {
     await withServer(options, async (world) => {
       await body(world);
-      while (world.server.requestsInFlight > 0) await new Promise(setImmediate);
+      await until("no request is in flight", () => world.server.requestsInFlight === 0);
       const { status } = await world.connect().send("GET / HTTP/1.1\r\nHost: localhost\r\n\r\n").response();
       assert.equal(status, 200);
     });
@@ -44,7 +45,7 @@ hostile("a client that does not read its response is closed", {
   client.socket.pause();
   client.send(post("{}"));
   while (server.requestsInFlight === 0) await new Promise(setImmediate);
-  while (server.requestsInFlight > 0) await new Promise(setImmediate);
+  await until("no request is in flight", () => server.requestsInFlight === 0);
 });
 
 hostile("a body that is truncated is discarded", {}, async ({ connect, handled, server }) => {
@@ -57,7 +58,7 @@ hostile("a body that is truncated is discarded", {}, async ({ connect, handled, 
 
 hostile("a client that leaves before its response costs nothing", { handle() {} }, async ({ connect, handled }) => {
   const client = connect().send(post("1") + post("2") + post("3"));
-  while (handled.length < 3) await new Promise(setImmediate);
+  await until("the handler has three requests", () => handled.length >= 3);
   client.socket.destroy();
 });
 
@@ -68,9 +69,9 @@ test("a response to a client that has disconnected is dropped and reported", asy
     handle: (_request, respond) => void waiting.push(respond), unanswered: (id) => void dropped.push(id),
   }, async ({ connect, server, handled }) => {
     const client = connect().send(post("1") + post("2"));
-    while (waiting.length < 2) await new Promise(setImmediate);
+    await until("the handler has two requests", () => waiting.length >= 2);
     client.socket.destroy();
-    while (server.requestsInFlight > 0) await new Promise(setImmediate);
+    await until("no request is in flight", () => server.requestsInFlight === 0);
     for (const respond of waiting) respond({ status: 200, body: "too late" });
     assert.equal(server.requestsInFlight, 0);
     assert.deepEqual(dropped, handled.map(({ requestId }) => requestId));

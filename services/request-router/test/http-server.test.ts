@@ -10,6 +10,7 @@ import { measureBody } from "@azimuth/aws-protocol/crc32.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import { defaultHttpLimits } from "@azimuth/http/http-limits.ts";
 import type { Respond } from "@azimuth/request-router/http-server.ts";
+import { until } from "../../../test/wait.ts";
 import { post, withServer } from "./http-client.ts";
 
 test("the checksum is the CRC-32 of zlib and DynamoDB", () => {
@@ -237,11 +238,11 @@ test("pipelined requests get their responses in order", async () => {
   const handle = (_request: unknown, respond: Respond): void => void waiting.push(respond);
   await withServer({ handle }, async ({ connect, server }) => {
     const client = connect().send(post("1") + post("2") + post("3"));
-    while (waiting.length < 3) await new Promise(setImmediate);
+    await until("the handler has three requests", () => waiting.length >= 3);
     for (const number of [2, 1, 0]) waiting[number]?.({ status: 200, body: `answer ${number}` });
     const bodies = [(await client.response()).body, (await client.response()).body, (await client.response()).body];
     assert.deepEqual(bodies, ["answer 0", "answer 1", "answer 2"]);
-    while (server.requestsInFlight > 0) await new Promise(setImmediate);
+    await until("no request is in flight", () => server.requestsInFlight === 0);
   });
 });
 
@@ -252,7 +253,7 @@ test("draining completes the requests in flight, closes idle connections and acc
     const idle = connect().send("GET / HTTP/1.1\r\nHost: localhost\r\n\r\n");
     await idle.response();
     const busy = connect().send(post("{}"));
-    while (waiting.length < 1) await new Promise(setImmediate);
+    await until("the handler has the request", () => waiting.length >= 1);
     let drained = false;
     const done = new Promise<void>((resolve) => server.drain(resolve)).then(() => (drained = true));
     await idle.closed;
@@ -270,9 +271,9 @@ test("draining completes the requests in flight, closes idle connections and acc
 test("draining has a timeout", async () => {
   await withServer({ handle() {}, limits: { drainMs: 30 } }, async ({ connect, server, handled }) => {
     const client = connect().send(post("{}"));
-    while (handled.length < 1) await new Promise(setImmediate);
+    await until("the handler has the request", () => handled.length >= 1);
     await new Promise<void>((resolve) => server.drain(resolve));
     await client.closed;
-    while (server.requestsInFlight > 0) await new Promise(setImmediate);
+    await until("no request is in flight", () => server.requestsInFlight === 0);
   });
 });

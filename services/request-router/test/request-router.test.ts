@@ -10,6 +10,7 @@ import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import { encodeBody } from "@azimuth/rpc/body-codec.ts";
 import type { Plain, WireMessage } from "@azimuth/rpc/messages.ts";
 import type { Transport, TransportHandlers } from "@azimuth/rpc/transport.ts";
+import { until } from "../../../test/wait.ts";
 import { createRequestRouter } from "../src/request-router.ts";
 
 const made = { accessKeyId: "made", secretAccessKey: "secret", accountId: "", userName: "", createdAt: 0 };
@@ -72,13 +73,13 @@ test("a router keeps pinging the current nodes, and no retired one", async (cont
   const { router, asked, sendMap } = startRouter([nodeOf(2), nodeOf(3, { retired: true })]);
   context.after(() => router.stop(() => {}));
   sendMap();
-  while (asked.filter((name) => name === "node-2").length < 2) await new Promise(setImmediate);
+  await until("two pings are sent", () => asked.filter((name) => name === "node-2").length >= 2, { pollMs: 1 });
   assert.ok(!asked.includes("node-3"));
 });
 
 test("a router without a map keeps pinging the nodes that it was started with", async (context) => {
   const { router, asked } = startRouter();
   context.after(() => router.stop(() => {}));
-  while (asked.length < 2) await new Promise(setImmediate);
+  await until("two pings are sent", () => asked.length >= 2, { pollMs: 1 });
   assert.deepEqual(asked, ["node-1", "node-1"]);
 });

@@ -8,12 +8,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { test } from "node:test";
-import { setTimeout } from "node:timers/promises";
 import type { ControlResult } from "@azimuth/cluster/control/control-client.ts";
 import { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
 import { wholeMap } from "@azimuth/cluster/map/watch.ts";
 import { silentLogger } from "@azimuth/foundation/logger.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
+import { until } from "../../../test/wait.ts";
 import { Registration } from "../src/readiness/registration.ts";
 
 const main = join(import.meta.dirname, "..", "src", "main.ts");
@@ -37,7 +37,6 @@ test("a removed node keeps its data without --rejoin, and joins as a new node wi
   const ports = await freePorts(names.length);
   const endpointOf = (name: string): string => `127.0.0.1:${ports[names.indexOf(name)]}`;
   const members = names.slice(0, 3).map((name) => `${name}=az-1=${endpointOf(name)}`).join(",");
-  const pause = (): Promise<void> => setTimeout(20, undefined, { signal: t.signal });
   const start = (name: string, ...flags: readonly string[]) => {
     const child = spawn(process.execPath, [
       "--disable-warning=ExperimentalWarning", main, "--name", name, "--zone", "az-1", "--listen", endpointOf(name),
@@ -53,10 +52,9 @@ test("a removed node keeps its data without --rejoin, and joins as a new node wi
       const response = await fetch(`http://127.0.0.1:${await port}${path}`, { method });
       return `${response.status} ${(await response.text()).trim()}`;
     };
-    const until = async (expected: RegExp): Promise<void> => {
-      while (!expected.test(await call("GET", "/readiness"))) await pause();
-    };
-    return { exited, stop, call, until };
+    const untilReadiness = (expected: RegExp) =>
+      until(`the readiness of ${name} matches ${expected}`, async () => expected.test(await call("GET", "/readiness")));
+    return { exited, stop, call, untilReadiness };
   };
   const numberOnDisk = (): unknown => JSON.parse(readFileSync(join(folder, "node-4", "log", "identity.json"), "utf8")).number;
 
@@ -64,21 +62,21 @@ test("a removed node keeps its data without --rejoin, and joins as a new node wi
   start("node-2");
   start("node-3");
   const joined = start("node-4", "--rejoin");
-  await joined.until(/^200 \{"ready":true\}$/);
+  await joined.untilReadiness(/^200 \{"ready":true\}$/);
   assert.match(await first.call("POST", "/nodes?name=node-4&action=drain"), /^200/);
-  while (!(await first.call("POST", "/nodes?name=node-4&action=remove")).startsWith("200")) await pause();
-  await joined.until(/^503 .*was removed/);
+  await until("node-4 is removed", async () => (await first.call("POST", "/nodes?name=node-4&action=remove")).startsWith("200"));
+  await joined.untilReadiness(/^503 .*was removed/);
   assert.equal(await joined.call("POST", "/prepare-stop"), '200 {"mayStop":true}');
   await joined.stop();
 
   const withoutFlag = start("node-4");
-  await withoutFlag.until(/^503 .*was removed/);
+  await withoutFlag.untilReadiness(/^503 .*was removed/);
   await withoutFlag.stop();
   assert.equal(numberOnDisk(), 4);
 
   writeFileSync(join(folder, "node-4", "notes.txt"), "not the node's");
   assert.deepEqual(await start("node-4", "--rejoin").exited, [75, null]);
-  await start("node-4", "--rejoin").until(/^200/);
+  await start("node-4", "--rejoin").untilReadiness(/^200/);
   assert.equal(numberOnDisk(), 5);
   assert.deepEqual(["notes.txt", "node-removed"].map((name) => existsSync(join(folder, "node-4", name))), [true, false]);
 });

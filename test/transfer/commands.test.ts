@@ -11,6 +11,7 @@ import { findInvocation } from "@azimuth/cli/invocation.ts";
 import { runTransferCommand } from "@azimuth/cli/transfer/transfer-commands.ts";
 import { root } from "../../scripts/source-files.ts";
 import { startTestCluster, type TestCluster } from "../cluster/test-cluster.ts";
+import { until } from "../wait.ts";
 import { jsonFiles, sheetItems, sheets, unclearSheets } from "./spellings.ts";
 
 let cluster: TestCluster | undefined;
@@ -89,4 +90,18 @@ test("nothing is imported from an unclear file, and rows that are no items are k
   assert.match(readFileSync(join(folder, "bad.csv.errors.jsonl"), "utf8"), /^\{"place":"row 3".*\}\n$/);
   assert.deepEqual(await itemsOf("Bad"), [{ Artist: "a", Song: "b", n: 3 }]);
   assert.ok(!existsSync(join(folder, "items.json.part")));
+});
+
+test("an import that keeps failing says once that it retries, and completes when the fault ends", async (t) => {
+  const errorOutput = t.mock.method(process.stderr, "write", () => true);
+  const notices = () => errorOutput.mock.calls.map(({ arguments: [text] }) => String(text)).filter((text) => text.includes("retried"));
+  const post = async (route: string, body: object) => assert.ok((await fetch(`${cluster?.cluster.console}/api/${route}`,
+    { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(body) })).ok);
+  await post("faults", { kind: "responses", effect: "InternalServerError", operation: "BatchWriteItem" });
+  const importing = azimuth("import", write("one.jsonl", '{"id": "a"}\n'), "Retried", "--key", "id");
+  await until("the import reports its retries", () => notices().length > 0);
+  await post("heal", {});
+  assert.doesNotMatch(await importing, /^\d: /);
+  assert.deepEqual(notices(), ["BatchWriteItem has failed, and is retried for 120 s: InternalServerError: Internal server error.\n"]);
+  assert.deepEqual(await itemsOf("Retried"), [{ id: "a" }]);
 });

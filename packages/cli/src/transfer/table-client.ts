@@ -7,6 +7,8 @@ import { isRetryable, sendSigned, type Service } from "@azimuth/operator/signed-
 import { CommandError } from "../command-error.ts";
 
 const retryTimeoutMs = 120_000;
+/** The time after which a request that keeps failing is reported, so that its retries do not look like a hang. */
+const noticeAfterMs = 3_000;
 const attemptMs = 30_000;
 const pauseMsMin = 50;
 const pauseMsMax = 5_000;
@@ -35,6 +37,7 @@ export class RequestError extends Error {
 export class TableClient {
   readonly #service: Routers;
   readonly #isStopped: () => boolean;
+  #hasNotified = false;
 
   /** Once `isStopped` returns true, failed requests are no longer retried. */
   constructor(service: Routers, isStopped = (): boolean => false) {
@@ -52,7 +55,11 @@ export class TableClient {
       if (waitedMs > retryTimeoutMs || this.#isStopped()) {
         const what = `${this.#service.endpoint} did not execute ${operation}`;
         const time = attempt === 0 ? "" : ` for ${Math.round(waitedMs / 1000)} s`;
-        throw new CommandError(`${what}${time}: ${failure}${/[.?]$/.test(failure) ? "" : "."}`);
+        throw new CommandError(`${what}${time}: ${withFullStop(failure)}`);
+      }
+      if (waitedMs > noticeAfterMs && !this.#hasNotified) {
+        this.#hasNotified = true;
+        printNotice(`${operation} has failed, and is retried for ${retryTimeoutMs / 1000} s: ${withFullStop(failure)}`);
       }
       await pause(attempt);
     }
@@ -73,6 +80,15 @@ export class TableClient {
     }
     return nothingListens;
   }
+}
+
+function printNotice(sentence: string): void {
+  // A terminal may show a progress line, which this one replaces.
+  process.stderr.write(`${process.stderr.isTTY ? "\r\u001B[K" : ""}${sentence}\n`);
+}
+
+function withFullStop(text: string): string {
+  return /[.?]$/.test(text) ? text : `${text}.`;
 }
 
 /** Unlike operator/http-client.ts, `fetch` reuses its connections, which a long transfer needs. */

@@ -45,12 +45,22 @@ for (const [values, predicate] of [
   [around(0, 0, 0, 0), "is 0 ms throughout"],
   [[[5, 10, 20], [6, 11, 19], [4, 12, 22], [7, 13, 18]], "has medians of 10–13 ms, which differ only within the spread of the runs"],
   [[[5, 8, 9], [6, 11, 19], [4, 12, 22], [10, 13, 18]], "ranges from 8 ms at 1 to 13 ms at 4, which may be chance"],
-  [[[5], [9], [7], [8]], "ranges from 5 ms at 1 to 9 ms at 2; each value rests on a single run, so the spread is unknown"],
+  [[[5], [9], [7], [8]],
+    "has a minimum of 5 ms at 1 and a maximum of 9 ms at 2; each value rests on a single run, so the spread is unknown"],
   [[[null, null, null], ...around(10, 20, 30)], "rises from 10 ms at 2 to 30 ms at 4; it has no value in 3 of 12 runs"],
 ] as const) {
   test(`a curve ${predicate}`, () =>
     assert.equal(resultsOf(rates, values).answer, `From 1 to 4 requests per second, the time to recover ${predicate}.`));
 }
+
+test("the share of a fault has its unit wherever an answer names it", () => {
+  const answerFor = (step: number) => summarize(plan(`load: { kv: 1 }\nmeasures: [recoveryMs]\nrepeat: 3
+steps: [{ fault: loss, target: az-1, percent: 1, for: 1s }, { fault: loss, target: az-2, percent: 1, for: 1s }]
+vary: { steps.${step}.percent: [5, 40, 80] }`), runsOf(around(10, 90, 30), "recoveryMs")).answer;
+  const predicate = "the time to recover rises from 10 ms to 90 ms at 40% and then falls to 30 ms.";
+  assert.equal(answerFor(0), `From a fault rate of 5% to 80%, ${predicate}`);
+  assert.equal(answerFor(1), `From a fault rate of 5% in step 2 to 80%, ${predicate}`);
+});
 
 test("an answer sorts numbers, ranks categories, and has a clause for each series", () => {
   assert.equal(resultsOf("cluster.replicas: [3, 1], cluster.loadShedding: [true, false]", around(10, 90, 10, 30)).answer,

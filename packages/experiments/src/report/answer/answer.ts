@@ -9,7 +9,7 @@ import type { Cell, Chart } from "../series.ts";
 import { centreOf, centreText, rangeText, valuesOf } from "../spread.ts";
 import { describeSeries, endsOf, unendedText, type Figure, type SeriesContext } from "./describe-series.ts";
 import { saturationClauses } from "./saturation.ts";
-import { countedText, extentText, listText, settingText, subjectOf } from "./wording.ts";
+import { countedText, extentText, listText, numberText, settingText, subjectOf } from "./wording.ts";
 
 interface Series {
   /** The value that distinguishes it, in words. */
@@ -39,7 +39,7 @@ function figuresOf({ measure, along }: Chart, cells: readonly Cell[]): readonly 
       x, spread, text, centre: centreOf(measure, spread),
       values: new Map(runs.flatMap((run) => valuesOf(measure, [run]).map((value) => [run.seed, value] as const))),
       fullSetting: along.numbers === undefined ? settingText(along, written) : countedText(along, written),
-      setting: along.numbers === undefined ? settingText(along, written) : written,
+      setting: along.numbers === undefined ? settingText(along, written) : numberText(along, written),
       fullText: measureOf(measure).isShareOfRuns ? `${text} (${rangeText(measure, spread)})` : text,
     };
   });

@@ -40,8 +40,7 @@ export function describeSeries(figures: readonly Figure[], context: SeriesContex
   if (highest.centre === never) {
     return `${describePartlyEnded(figures, context)}${mayBeChance ? ", which may be chance" : ""}`;
   }
-  const [one, other] = endsOf(figures.filter((figure) => figure === lowest || figure === highest));
-  const range = `ranges from ${placedText(one, context)} to ${placedText(other, context)}`;
+  const range = describeRange(figures, context);
   if (isSingle) return range;
   if (mayBeChance) {
     if (isBelowOnEverySeed(lowest.values, highest.values)) {
@@ -51,6 +50,17 @@ export function describeSeries(figures: readonly Figure[], context: SeriesContex
     return `has ${centresText(figures)}, which differ only within the spread of the runs`;
   }
   return (context.isNumeric ? describeCurve(figures, context) : describeRanking(figures, context)) ?? range;
+}
+
+/** Names the extremes. A reader would take "from" and "to" for the ends of a curve, so inner extremes avoid them. */
+function describeRange(figures: readonly Figure[], context: SeriesContext): string {
+  const [lowest, highest] = endsOf(byValue(figures));
+  const [low, high] = [placedText(lowest, context), placedText(highest, context)];
+  if (context.isNumeric && ![lowest, highest].every((figure) => endsOf(figures).includes(figure))) {
+    return `has a minimum of ${low} and a maximum of ${high}`;
+  }
+  const [from, to] = figures.indexOf(lowest) < figures.indexOf(highest) ? [low, high] : [high, low];
+  return `ranges from ${from} to ${to}`;
 }
 
 function anyDiffer(figures: readonly Figure[], context: SeriesContext): boolean {

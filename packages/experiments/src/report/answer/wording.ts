@@ -30,26 +30,39 @@ export function settingText(variable: Variable, text: string): string {
   if (text === "true" || text === "false") return `${noun} ${text === "true" ? "on" : "off"}`;
   if (variable.name.endsWith(".target")) return variable.numbers === undefined ? `the target ${text}` : text;
   if (variable.numbers === undefined) return `the ${noun.replace(/ of step \d+$/, "")} "${text}"`;
-  if (/^steps\.\d+\.percent$/.test(variable.name)) return `${text}% in ${noun.replace(/.* of /, "")}`;
+  if (isFaultRate(variable)) {
+    const step = noun.replace(/.* of /, "");
+    return `a fault rate of ${numberText(variable, text)}${step === "step 1" ? "" : ` in ${step}`}`;
+  }
   if (isCounted(variable)) return `${text} ${text === "1" ? noun.replace(/ies\b/, "y").replace(/s\b/, "") : noun}`;
   if (/ step \d+$/.test(noun)) return `${text} as the ${noun}`;
   return `${/^[aeiou]/.test(noun) ? "an" : "a"} ${noun} of ${text}`;
 }
 
+/** Returns a number as the file has it, with the unit that the file may omit. */
+export function numberText(variable: Variable, text: string): string {
+  return isFaultRate(variable) && !text.endsWith("%") ? `${text}%` : text;
+}
+
 /** Returns a number with what it counts, if it counts anything. */
 export function countedText(variable: Variable, text: string): string {
   const phrase = settingText(variable, text);
-  return phrase.startsWith(text) ? phrase : text;
+  return phrase.startsWith(text) ? phrase : numberText(variable, text);
 }
 
 /** Returns a phrase such as "from 40 to 280 requests per second". */
 export function extentText(variable: Variable, [first, last]: readonly [string, string]): string {
   const end = settingText(variable, last);
-  return end.startsWith(last) ? `from ${first} to ${end}` : `from ${settingText(variable, first)} to ${last}`;
+  if (end.startsWith(last)) return `from ${first} to ${end}`;
+  return `from ${settingText(variable, first)} to ${numberText(variable, last)}`;
 }
 
 function nounOf({ name }: Variable): string {
   return labelOf(name).replace(/^./, (letter) => letter.toLowerCase());
+}
+
+function isFaultRate({ name }: Variable): boolean {
+  return /^steps\.\d+\.percent$/.test(name);
 }
 
 /** Returns whether the field's name is a plural, such as "nodes per zone". */

@@ -22,7 +22,8 @@ export const clusterMeasures = {
   }),
   noQuorumPercent: defineMeasure({
     label: "partitions without a quorum", unit: "percent", period: "run", needs: ["partitions"],
-    meaning: "the largest share of partitions without a quorum at one time",
+    meaning: "the largest share of partitions without a quorum at one time. A majority of replicas that reach each " +
+      "other is a quorum, even if the routers cannot reach it",
     of: ({ partitions }) => maxOf(partitions.samples.map((sample) => (100 * sample.withoutQuorum) / sample.partitions)),
   }),
   quorumLossPercent: defineMeasure({

@@ -58,6 +58,10 @@ test("the console of an empty cluster", needsBrowser, async (context) => {
     assert.match(failover, /The failover took \d+ ms .* the election took \d+ ms/);
     const tracks = await Promise.all((await page.locator(".node-ring .points").all()).map((track) => track.boundingBox()));
     assert.ok(tracks.some((box) => box!.width > 220), "the ring is large");
+    await page.setViewportSize({ width: 1280, height: 1024 });
+    const hiddenWidth = await page.$eval("#tour-picture .walk-table", ({ parentElement: box }) => box!.scrollWidth - box!.clientWidth);
+    assert.equal(hiddenWidth, 0, "the table fits beside the ring in a tall window");
+    await page.setViewportSize({ width: 1366, height: 768 });
     await assertAccessible(page, "the tour");
     await page.reload();
     await page.waitForSelector("#tour-steps a");

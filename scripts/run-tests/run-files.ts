@@ -15,8 +15,11 @@ import { describeTimeout, SharedProcess, type ProcessOptions } from "./shared-pr
  */
 export type Mode = "shared" | "isolated" | "cpu-time";
 
-/** The longest file takes nine minutes. At a low priority, a file may get almost no CPU time for much longer. */
-const baseMinutes = getPriority() > 0 ? 120 : 30;
+/**
+ * The longest file takes nine minutes. At a low priority, a file may get almost no CPU time for much longer. Both
+ * limits are below that of .ci/run, which would end a hang without naming the file.
+ */
+const baseMinutes = getPriority() > 0 ? 75 : 30;
 /** The long run of the fuzzer takes its minutes, and a fifth of them for the parsers. */
 const defaultTimeoutMs = (baseMinutes + 1.2 * Number(process.env["AZIMUTH_FUZZ_MINUTES"] ?? 0)) * 60_000;
 

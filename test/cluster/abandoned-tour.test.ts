@@ -12,7 +12,7 @@ import { readLocalCluster } from "@azimuth/local-cluster/local-files.ts";
 import type { FaultsReply } from "@azimuth/operator/send-fault.ts";
 import { createConsole } from "../../services/console/src/console.ts";
 import { abandonedAfterMs, type TourView } from "../../services/console/src/tour/tour.ts";
-import { eventually } from "../wait.ts";
+import { eventually, hangMs } from "../wait.ts";
 
 function openConsole(directory: string) {
   const real = createRealClock();
@@ -28,7 +28,7 @@ function openConsole(directory: string) {
   const handler = createConsole({
     clock, random: createSeededRandom("tour"), fetchJson: fetchJsonOf(directory),
     builtInDrills: () => [], pageFile: () => undefined, metrics: async () => "",
-  }, { ...readLocalCluster(directory)!, timeoutMs: 10_000, actionTimeoutMs: 60_000 });
+  }, { ...readLocalCluster(directory)!, timeoutMs: hangMs, actionTimeoutMs: hangMs });
   const send = async (path: string, body?: object) =>
     handler({ method: body === undefined ? "GET" : "POST", path: `/api/${path}`, headers: {}, body });
   const view = async () => (await send("tour")).body as TourView;

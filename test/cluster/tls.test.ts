@@ -18,6 +18,7 @@ import { createFetchJson } from "@azimuth/operator/http-client.ts";
 import { startHttpServer } from "@azimuth/operator/http-server.ts";
 import { freePorts, startChild, untilReady } from "../../scripts/bench/processes.ts";
 import { startTestCluster } from "./test-cluster.ts";
+import { hangMs } from "../wait.ts";
 
 const { cluster, directory, endpoint, stop } = await startTestCluster();
 after(stop);
@@ -100,7 +101,7 @@ test("a console with a login answers only those who bring it", async (context) =
   });
   context.after(() => server.close());
   for (const [login, status] of [["", 401], ["ada:wrong@", 401], ["ada:secret@", 200]]) {
-    const reply = await createFetchJson()(`http://${login}${server.address}/`, { timeoutMs: 30_000 });
+    const reply = await createFetchJson()(`http://${login}${server.address}/`, { timeoutMs: hangMs });
     assert.equal(reply.kind === "reply" && reply.status, status);
   }
 });

@@ -6,6 +6,7 @@ import { createServer, type IncomingMessage } from "node:http";
 import { env } from "node:process";
 import { text } from "node:stream/consumers";
 import { DynamoDB, waitUntilTableExists } from "@aws-sdk/client-dynamodb";
+import { hangMs } from "../wait.ts";
 
 type Reply = readonly [status: number, body?: string, headers?: Record<string, string>];
 
@@ -64,7 +65,7 @@ if (role === "setup") {
     TableName, BillingMode: "PAY_PER_REQUEST", KeySchema: [{ AttributeName: "pk", KeyType: "HASH" }],
     AttributeDefinitions: [{ AttributeName: "pk", AttributeType: "S" }],
   });
-  await waitUntilTableExists({ client, maxWaitTime: 60, minDelay: 1, maxDelay: 1 }, { TableName });
+  await waitUntilTableExists({ client, maxWaitTime: hangMs / 1000, minDelay: 1, maxDelay: 1 }, { TableName });
 } else {
   createServer((request, response) => void serve(request).catch((): Reply => [503, `No luck for ${request.headers.cookie}`])
     .then(([status, body, headers]) => response.writeHead(status, headers).end(body))).listen(Number(env["PORT"]), "127.0.0.1");

@@ -16,6 +16,7 @@ import { createRealRandom } from "@azimuth/foundation/real-random.ts";
 import { createFetchJson } from "@azimuth/operator/http-client.ts";
 import { startTestCluster, type TestCluster } from "../cluster/test-cluster.ts";
 import { samples, type SampleDeps } from "./sample-applications.ts";
+import { hangMs } from "../wait.ts";
 
 // eslint-disable-next-line node/no-process-env
 const rounds = Number(process.env["AZIMUTH_ROUNDS"] ?? 1);
@@ -69,7 +70,7 @@ async function createTable(client: DynamoDBClient, TableName: string): Promise<v
       Projection: { ProjectionType: "ALL" },
     }] }),
   }));
-  await waitUntilTableExists({ client, maxWaitTime: 60, minDelay: 1, maxDelay: 1 }, { TableName });
+  await waitUntilTableExists({ client, maxWaitTime: hangMs / 1000, minDelay: 1, maxDelay: 1 }, { TableName });
 }
 
 /** Each run has its own clients, because an SDK client stops retrying when its retry quota is used up. */

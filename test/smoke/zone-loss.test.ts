@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { CreateTableCommand, DynamoDBClient, GetItemCommand, PutItemCommand, waitUntilTableExists } from "@aws-sdk/client-dynamodb";
 import { startCluster } from "@azimuth/cli/start-cluster.ts";
+import { hangMs } from "../wait.ts";
 
 const TableName = "Orders";
 
@@ -16,7 +17,7 @@ test("the SDK reads and writes through the loss of each zone in turn, and no ack
     TableName, BillingMode: "PAY_PER_REQUEST",
     AttributeDefinitions: [{ AttributeName: "Id", AttributeType: "S" }], KeySchema: [{ AttributeName: "Id", KeyType: "HASH" }],
   }));
-  await waitUntilTableExists({ client, minDelay: 1, maxWaitTime: 60 }, { TableName });
+  await waitUntilTableExists({ client, minDelay: 1, maxWaitTime: hangMs / 1000 }, { TableName });
 
   const acknowledged: { readonly Id: { readonly S: string } }[] = [];
   async function writeAndReadAll(): Promise<void> {

@@ -4,6 +4,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { buffer } from "node:stream/consumers";
 import protobuf from "protobufjs";
+import { hangMs } from "../wait.ts";
 
 export interface ReceivedSpan {
   readonly traceId: string;
@@ -57,7 +58,7 @@ export async function startReceiver() {
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, spans, bodies,
     /** Waits until spans with all these IDs have arrived. */
     async received(ids: readonly string[]): Promise<void> {
-      const signal = AbortSignal.timeout(30_000);
+      const signal = AbortSignal.timeout(hangMs);
       while (!ids.every((id) => spans.some(({ spanId }) => spanId === id))) await once(arrivals, "spans", { signal });
     },
     close(): void {

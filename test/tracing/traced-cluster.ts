@@ -6,6 +6,7 @@ import { CreateTableCommand, DynamoDBClient, PutItemCommand, waitUntilTableExist
 import { startCluster, type StartClusterOptions } from "@azimuth/cli/start-cluster.ts";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import type { RequestLog, RequestLogQuery, Trace } from "@azimuth/tracing/trace-types.ts";
+import { hangMs } from "../wait.ts";
 
 export const TableName = "Orders";
 const main = join(import.meta.dirname, "..", "..", "packages", "cli", "src", "main.ts");
@@ -38,7 +39,7 @@ export async function startTracedCluster(options: StartClusterOptions = {}) {
       ...(units === undefined ? { BillingMode: "PAY_PER_REQUEST" }
         : { ProvisionedThroughput: { ReadCapacityUnits: units, WriteCapacityUnits: units } }),
     }));
-    await waitUntilTableExists({ client, minDelay: 1, maxWaitTime: 60 }, { TableName: name });
+    await waitUntilTableExists({ client, minDelay: 1, maxWaitTime: hangMs / 1000 }, { TableName: name });
   };
   await createTable(TableName);
   const trace = (requestId: string | undefined) => ask<Trace>("trace", { requestId });

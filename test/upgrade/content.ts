@@ -7,6 +7,7 @@ import {
   ListTagsOfResourceCommand, paginateScan, TransactWriteItemsCommand, UpdateItemCommand, UpdateTimeToLiveCommand,
   waitUntilTableExists, waitUntilTableNotExists,
 } from "@aws-sdk/client-dynamodb";
+import { hangMs } from "../wait.ts";
 
 type Item = Record<string, AttributeValue>;
 
@@ -67,7 +68,7 @@ function tableOf(name: string, types: string): CreateTableCommandInput {
 export async function store(client: DynamoDBClient): Promise<void> {
   for (const [name, types] of Object.entries({ ...keyTypes, deleted: "S" })) {
     await client.send(new CreateTableCommand(tableOf(name, types)));
-    await waitUntilTableExists({ client, maxWaitTime: 60, minDelay: 1, maxDelay: 1 }, { TableName: name });
+    await waitUntilTableExists({ client, maxWaitTime: hangMs / 1000, minDelay: 1, maxDelay: 1 }, { TableName: name });
     const puts = Array.from({ length: itemsPerTable }, (_, number) => ({ PutRequest: { Item: itemOf(types, number) } }));
     for (let first = 0; first < puts.length; first += batchMax) {
       await client.send(new BatchWriteItemCommand({ RequestItems: { [name]: puts.slice(first, first + batchMax) } }));
@@ -90,7 +91,7 @@ export async function store(client: DynamoDBClient): Promise<void> {
     { Put: { TableName: "plain", Item: { pk: { N: "1e3" }, colour: { S: "red" }, rank: { N: "3" } } } },
   ] }));
   await client.send(new DeleteTableCommand({ TableName: "deleted" }));
-  await waitUntilTableNotExists({ client, maxWaitTime: 60, minDelay: 1, maxDelay: 1 }, { TableName: "deleted" });
+  await waitUntilTableNotExists({ client, maxWaitTime: hangMs / 1000, minDelay: 1, maxDelay: 1 }, { TableName: "deleted" });
 }
 
 /** Reads all items of the tables and their indexes, and the settings that every version reports. */

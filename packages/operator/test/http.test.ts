@@ -4,6 +4,7 @@ import { test } from "node:test";
 import { rejectCrossSite } from "@azimuth/operator/http.ts";
 import { createFetchJson } from "@azimuth/operator/http-client.ts";
 import { splitAddress, startHttpServer } from "@azimuth/operator/http-server.ts";
+import { hangMs } from "../../../test/wait.ts";
 
 const unexpected = (error: unknown): never => assert.fail(String(error));
 const json = { "content-type": "application/json" };
@@ -30,7 +31,7 @@ test("a host name with dots is served only if it is one of the server's names", 
   });
   context.after(() => server.close());
   const statusOf = async (host: string, origin = `http://${host}`) => {
-    const options = { method: "POST", body: {}, headers: { host, origin }, timeoutMs: 5_000 } as const;
+    const options = { method: "POST", body: {}, headers: { host, origin }, timeoutMs: hangMs } as const;
     const result = await createFetchJson()(`http://${server.address}/api/heal`, options);
     return result.kind === "reply" ? result.status : result.reason;
   };
@@ -76,7 +77,7 @@ test("random bytes close the connection and leave the server serving", async (co
     socket.on("data", () => undefined);
     socket.on("close", () => resolve());
   });
-  const result = await createFetchJson()(`http://${server.address}/`, { timeoutMs: 5_000 });
+  const result = await createFetchJson()(`http://${server.address}/`, { timeoutMs: hangMs });
   assert.deepEqual(result, { kind: "reply", status: 200, body: "fine" });
 });
 
@@ -88,6 +89,6 @@ test("a closed port and a server that never responds are both unreachable", asyn
   const silent = await fetchJson(`http://${server.address}/`, { timeoutMs: 30 });
   assert.deepEqual(silent, { kind: "unreachable", reason: "no response within 30 ms" });
   await server.close();
-  const nobody = await fetchJson(`http://${server.address}/`, { timeoutMs: 5_000 });
+  const nobody = await fetchJson(`http://${server.address}/`, { timeoutMs: hangMs });
   assert.deepEqual(nobody, { kind: "unreachable", reason: "ECONNREFUSED" });
 });

@@ -8,6 +8,7 @@ import { test } from "node:test";
 import { startAdminServer } from "@azimuth/foundation/admin-server.ts";
 import { silentLogger } from "@azimuth/foundation/logger.ts";
 import { createFetchJson } from "@azimuth/operator/http-client.ts";
+import { hangMs } from "../../../test/wait.ts";
 
 test("polls share one TLS connection, and only a GET is repeated when that connection has broken", async (context) => {
   const directory = mkdtempSync(join(tmpdir(), "azimuth-polls-"));
@@ -25,7 +26,7 @@ test("polls share one TLS connection, and only a GET is repeated when that conne
   const url = `http://127.0.0.1:${await port.promise}/requests`;
   const fetchJson = createFetchJson(tls);
   const send = async (method: "GET" | "POST") => {
-    const result = await fetchJson(url, { method, keepAlive: true, timeoutMs: 60_000 });
+    const result = await fetchJson(url, { method, keepAlive: true, timeoutMs: hangMs });
     return result.kind === "reply" ? result.status : result.kind;
   };
 

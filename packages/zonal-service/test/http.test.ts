@@ -16,6 +16,7 @@ import { balancerDefaults } from "../src/spec.ts";
 import type { Exchange, HttpMessage } from "../src/traffic/exchange.ts";
 import { sendHttp } from "../src/traffic/real-client.ts";
 import { Session } from "../src/traffic/session.ts";
+import { hangMs } from "../../../test/wait.ts";
 
 async function balance(context: TestContext, serve: RequestListener, sticky = false, isRecording = false) {
   const clock = new ManualClock();
@@ -40,7 +41,7 @@ async function balance(context: TestContext, serve: RequestListener, sticky = fa
   const send = async (message: Partial<HttpMessage>) => ({
     instance: null,
     ...await sendHttp(new URL(`http://127.0.0.1:${server.port}`), { method: "GET", path: "/", headers: {}, body: undefined, ...message },
-    { timeoutMs: 30_000 }),
+    { timeoutMs: hangMs }),
   });
   return { send, seen, balancer, clock, port: server.port };
 }

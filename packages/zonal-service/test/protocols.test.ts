@@ -22,6 +22,7 @@ import { explainCheck } from "../src/instances/real-protocol-probe.ts";
 import { placePrograms } from "../src/programs.ts";
 import { balancerDefaults, type ServiceSpec } from "../src/spec.ts";
 import { sendHttp } from "../src/traffic/real-client.ts";
+import { hangMs } from "../../../test/wait.ts";
 
 const api: ServiceSpec = { name: "api", zones: ["az-2"], env: [], startupMs: 0, balancer: balancerDefaults, placedAt: "zones.yaml:7" };
 const saying = (text: string, status = 200): Server => createHttpServer((_request, response) => response.writeHead(status).end(text));
@@ -89,7 +90,7 @@ test("on one connection, only the calls of other AWS services meet the faults of
   const agent = new Agent({ keepAlive: true, maxSockets: 1 });
   const call = async (service: string) => {
     const headers = { authorization: `AWS4-HMAC-SHA256 Credential=key/20260101/r/${service}/aws4_request` };
-    const { failure, body } = await sendHttp(relay, { method: "POST", path: "/", headers, body: "{}" }, { agent, timeoutMs: 30_000 });
+    const { failure, body } = await sendHttp(relay, { method: "POST", path: "/", headers, body: "{}" }, { agent, timeoutMs: hangMs });
     return failure === null ? body : "failed";
   };
   assert.deepEqual(targets.inject({ kind: "cut", target: "az-1" }).instances, []);

@@ -9,7 +9,7 @@ import {
   PutCommand, QueryCommand, TransactGetCommand, TransactWriteCommand, UpdateCommand,
 } from "@aws-sdk/lib-dynamodb";
 import { documentClient, dynamoClient } from "../shared-cluster.ts";
-import { eventually } from "../../wait.ts";
+import { eventually, hangMs } from "../../wait.ts";
 
 const TableName = "chat";
 
@@ -28,7 +28,7 @@ describe("@aws-sdk/lib-dynamodb", () => {
         KeySchema: [{ AttributeName: "author", KeyType: "HASH" }, { AttributeName: "at", KeyType: "RANGE" }],
       }],
     }));
-    await waitUntilTableExists({ client, maxWaitTime: 30, minDelay: 1, maxDelay: 1 }, { TableName });
+    await waitUntilTableExists({ client, maxWaitTime: hangMs / 1000, minDelay: 1, maxDelay: 1 }, { TableName });
   });
 
   test("values of JavaScript go in and come out", async () => {

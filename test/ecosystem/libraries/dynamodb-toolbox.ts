@@ -17,7 +17,7 @@ import { ScanCommand } from "dynamodb-toolbox/table/actions/scan";
 import { Table } from "dynamodb-toolbox/table";
 import { item, list, number, set, string } from "dynamodb-toolbox/schema";
 import { documentClient, dynamoClient } from "../shared-cluster.ts";
-import { eventually } from "../../wait.ts";
+import { eventually, hangMs } from "../../wait.ts";
 
 const name = "toolbox";
 
@@ -52,7 +52,7 @@ describe("dynamodb-toolbox", () => {
         KeySchema: [{ AttributeName: "kind", KeyType: "HASH" }, { AttributeName: "level", KeyType: "RANGE" }],
       }],
     }));
-    await waitUntilTableExists({ client, maxWaitTime: 30, minDelay: 1, maxDelay: 1 }, { TableName: name });
+    await waitUntilTableExists({ client, maxWaitTime: hangMs / 1000, minDelay: 1, maxDelay: 1 }, { TableName: name });
   });
 
   test("puts, gets, updates and deletes", async () => {

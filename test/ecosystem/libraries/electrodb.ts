@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { CreateTableCommand, waitUntilTableExists } from "@aws-sdk/client-dynamodb";
 import { createConversions, Entity, Service } from "electrodb";
 import { documentClient, dynamoClient } from "../shared-cluster.ts";
-import { eventually } from "../../wait.ts";
+import { eventually, hangMs } from "../../wait.ts";
 
 const table = "electro";
 
@@ -54,7 +54,7 @@ describe("electrodb", () => {
         KeySchema: [{ AttributeName: "gsi1pk", KeyType: "HASH" }, { AttributeName: "gsi1sk", KeyType: "RANGE" }],
       }],
     }));
-    await waitUntilTableExists({ client, maxWaitTime: 30, minDelay: 1, maxDelay: 1 }, { TableName: table });
+    await waitUntilTableExists({ client, maxWaitTime: hangMs / 1000, minDelay: 1, maxDelay: 1 }, { TableName: table });
   });
 
   test("creates once, reads, patches and removes", async () => {

@@ -9,7 +9,7 @@ import { Kinesis } from "@aws-sdk/client-kinesis";
 import { KMS } from "@aws-sdk/client-kms";
 import { Lambda } from "@aws-sdk/client-lambda";
 import assert from "node:assert/strict";
-import { eventually } from "../../wait.ts";
+import { eventually, hangMs } from "../../wait.ts";
 import type { ClientOptions } from "./checkout.ts";
 
 /** The values that only the client that stored the content was given. */
@@ -29,7 +29,7 @@ const clientsOf = (options: ClientOptions) => ({
   cloudWatch: new CloudWatch(options),
 });
 const exists = (client: DynamoDB, name: string) =>
-  waitUntilTableExists({ client, maxWaitTime: 60, minDelay: 1, maxDelay: 1 }, { TableName: name });
+  waitUntilTableExists({ client, maxWaitTime: hangMs / 1000, minDelay: 1, maxDelay: 1 }, { TableName: name });
 const policyOf = (statement: object): string => JSON.stringify({ Version: "2012-10-17", Statement: [statement] });
 
 export async function storeContent(options: ClientOptions): Promise<Handles> {

@@ -53,6 +53,10 @@ test("errors that use up the SDK's retry quota hide no later problem", async () 
   }, { quota: 24 });
 });
 
+test("instances whose retry quota an earlier outage has used up are restarted first", async () => {
+  await expectKinds(["applied-twice"], post, (own) => own.db("UpdateItem", increment("a")).then(ok), { hasHadOutage: true });
+});
+
 test("a stale page with a Limit has the previous item", async () => {
   const seen = new Set<string>();
   await expectKinds([], write, async (own, { id }) => {

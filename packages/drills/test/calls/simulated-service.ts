@@ -43,7 +43,11 @@ export interface SimulatedService extends CallsOptions {
   /** Runs again and again in each instance. */
   work?(instance: Instance): Promise<unknown>;
   /** An old SDK sends no invocation id, and retries every 5xx ten times. `quota` limits a process's failed retries. */
-  readonly sdk?: { readonly isOld?: boolean; readonly timeoutMs?: number; readonly attempts?: number; readonly quota?: number };
+  readonly sdk?: {
+    readonly isOld?: boolean; readonly timeoutMs?: number; readonly attempts?: number; readonly quota?: number;
+    /** Whether the instances already run, as containers do, and an outage has used up their quota. */
+    readonly hasHadOutage?: boolean;
+  };
   /** The time that a starved machine adds to each response. */
   readonly lagMs?: number;
   /** The zones of the database, by default three. The service has three instances in any case. */
@@ -105,7 +109,7 @@ function send(world: World, operation: string, input: object) {
 
 function deploy(world: World, service: SimulatedService, request: DeploymentRequest, newId: () => string): Deployment {
   const results = request.placements.map((placement) => ({ ...placement, starts: 1, crashes: 0, output: "" }));
-  const retries = { failed: 0 };
+  const retries = { failed: service.sdk?.hasHadOutage && !request.isRestart ? Infinity : 0 };
   const exit = new Error("exit");
   const instanceByName = new Map(results.map((own): [string, Instance] => [own.name, {
     memory: {}, newId, sleep: (ms) => world.sleep(ms), now: () => Math.round(world.wallNow()),

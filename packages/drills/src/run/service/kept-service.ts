@@ -25,7 +25,6 @@ export class KeptService {
   #deployment: Deployment | undefined;
   #request: DeploymentRequest | undefined;
   #hasStarted = false;
-  #isRestart = false;
 
   constructor(deps: KeptDeps) {
     this.#deps = deps;
@@ -42,7 +41,8 @@ export class KeptService {
     this.#request = request;
     this.evidence.beginAnew();
     const deployment = (this.#deployment ??= await (this.#deps.openDeployment as OpenDeployment)({
-      ...request, isRestart: this.#isRestart, report: (message) => this.#request?.report(message),
+      // Containers outlive a run, and an earlier outage may have used up the retry quota of their SDKs.
+      ...request, isRestart: true, report: (message) => this.#request?.report(message),
       onRequest: (headers) => this.#request?.onRequest(headers) ?? (() => {}),
       currentInterception: () => this.#request?.currentInterception?.(),
     }));
@@ -66,7 +66,7 @@ export class KeptService {
   /** The next drill starts the service anew. */
   async stop(): Promise<void> {
     await this.#deployment?.close();
-    [this.#deployment, this.logins, this.#hasStarted, this.#isRestart] = [undefined, undefined, false, true];
+    [this.#deployment, this.logins, this.#hasStarted] = [undefined, undefined, false];
     this.evidence = new ServiceEvidence(this.#deps.clock);
   }
 }

@@ -76,7 +76,7 @@ test("a recheck says fixed only if the problem could have recurred, and did not"
     const { outcome, conclusion } = judgeRecheck({ problem: problems[number - 1]!, earlier: problems }, allOfVerdicts(verdicts));
     return `${outcome}: ${conclusion}`;
   };
-  assert.equal(recheck(1, [flawed[0]!]), "failed: Problem 1 is still there.");
+  assert.equal(recheck(1, [flawed[0]!]), "failed: Problem 1 is still there. The run also met the known problem 2.");
   assert.equal(recheck(1, [flawed[1]!]), "passed: Problem 1 is fixed. The run also met the known problem 2.");
   assert.equal(recheck(1, [flawed[3]!]), "none: Problem 1 could not be checked: no user had to repeat the request.");
   assert.equal(recheck(2, await judge("shop-stuck-breaker")), "failed: Problem 2 did not recur, but this run found another.");

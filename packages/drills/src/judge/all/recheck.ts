@@ -55,8 +55,15 @@ export function judgeRecheck({ problem, earlier }: Recheck, all: AllResult): Rec
   const added = all.problems.filter((each) => !each.isAccepted && !earlier.some((known) => isSame(each, known)))
     .map((each, position) =>
       ({ ...each, number: earlier.length + position + 1, check: `${all.command} --only ${each.scenarios[0]?.only}` }));
-  const conclude = (outcome: AllResult["outcome"], clause: string): RecheckResult =>
-    ({ ...all, outcome, problems: [...again, ...added], conclusion: `Problem ${number} ${clause}.` });
+  // These explain why a scenario of this run has failed.
+  const others = earlier.filter((known) =>
+    known.number !== number && all.problems.some((each) => !each.isAccepted && isSame(each, known)));
+  const remark = others.length === 0 ? "" : ` The run also met the known problem${others.length > 1 ? "s" : ""} ` +
+    `${listText(others.map((known) => String(known.number)))}.`;
+  const conclude = (outcome: AllResult["outcome"], clause: string): RecheckResult => ({
+    ...all, outcome, problems: [...again, ...added],
+    conclusion: `Problem ${number} ${clause}.${outcome === "none" ? "" : remark}`,
+  });
   if (again.length > 0) {
     // The fix of one call may reveal the next.
     const known = problem.places.flatMap((each) => [each, ...each.stack?.map((site) => ({ ...each, site })) ?? []]);
@@ -67,11 +74,7 @@ export function judgeRecheck({ problem, earlier }: Recheck, all: AllResult): Rec
   if (added.length > 0) return conclude("failed", "did not recur, but this run found another");
   const lack = findLackOfEvidence(problem, all.scenarios);
   if (lack !== undefined) return conclude("none", `could not be checked: ${lack}`);
-  // These explain why a scenario of this run has failed.
-  const others = earlier.filter((known) => all.problems.some((each) => !each.isAccepted && isSame(each, known)));
-  const remark = others.length === 0 ? "" : `. The run also met the known problem${others.length > 1 ? "s" : ""} ` +
-    listText(others.map((known) => String(known.number)));
-  return conclude("passed", `is fixed${remark}`);
+  return conclude("passed", "is fixed");
 }
 
 function findLackOfEvidence(problem: ListedProblem, all: readonly ScenarioResult[]): string | undefined {

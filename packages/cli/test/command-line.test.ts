@@ -134,6 +134,7 @@ test("a mistyped command or flag gets a suggestion", () => {
     "dealy az-1 --ms 5": 'Unknown command "dealy". Did you mean delay?',
     "dance": 'Unknown command "dance". See `azimuth --help-all`.',
     "start --prot 9000": "Unknown option --prot. Did you mean --port?",
+    "locate Meters -7.5": "Unknown option -7.5. Write -- before the arguments if one is negative.",
     "--dta x status": "Unknown option --dta. Did you mean --data?",
     "explore --budgte 5 -- app": "Unknown option --budgte. Did you mean --budget?",
   })) assert.deepEqual(parse(line), { kind: "usage-error", message });

@@ -98,6 +98,7 @@ function explain(set: CommandSet, command: CommandDefinition, error: CommanderEr
     return `Too many arguments. ${meant === undefined ? "" : `${meant} `}${usage}`;
   }
   if (error.code !== "commander.unknownOption") return error.message.replace(/^error: /, "");
+  if (/^-\.?\d/.test(quoted)) return `Unknown option ${quoted}. Write -- before the arguments if one is negative`;
   const flag = nameOf(quoted);
   if (findFlag(command, flag) !== undefined) return `${flag} takes no value`;
   const all = set.commands.filter((each) => findFlag(each, flag) !== undefined).map(({ name }) => name);

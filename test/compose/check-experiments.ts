@@ -85,7 +85,8 @@ function checkOwnProject(name: string, flags: string): Promise<void> {
     const printed = await run(`docker run --rm --user 0 -v "\${PWD}:/work" azimuth compose api --ready /health --tables table.json \
       --request 'PUT /orders/{id}' --verify 'GET /orders/{id}' --rate 10 --zone cache=az-2 ${flags}`);
     assert.equal(statSync(join(folder, "compose.azimuth.yaml")).uid, owner);
-    const [up = "", drill = ""] = printed.match(/docker compose .*/g) ?? [];
+    const [up = "", drill = "", stop = ""] = printed.match(/docker compose .*/g) ?? [];
+    assert.ok(down.startsWith(`${stop} `), stop);
     await run(up);
     assert.match(drill, / drill all$/);
     await run(drill.replace(/all$/, "run zone-loses-power --time-scale 0.6"), 1);

@@ -69,14 +69,16 @@ export async function writeOverride(context: CommandContext, command: ComposeCom
   const planned = planOverride(request);
   checkNames(request, planned);
   const next = [`${compose} up -d --build`, `${request.command} drill all`].map((line) => `  ${line}\n`).join("");
+  // Without the override file, Compose would not know the instances, and would leave them running.
+  const stop = `To stop all its containers:\n  ${compose} down\n`;
   const header = `This file runs ${front.name} of ${basename(project.files[0] ?? "")} in three zones. ` +
-    `\`azimuth compose\` wrote it, and you may edit it.\n\n${next.trimEnd()}`;
+    `\`azimuth compose\` wrote it, and you may edit it.\n\n${next}\n${stop.trimEnd()}`;
   write(folder, written, overrideText(header, planned));
   if (edited === undefined) write(folder, file, placementText(placement.proposalByName));
   const choices = choicesOf(request, placement).map((line) => `  ${line}\n`).join("");
   const source = edited === undefined ? `To change these places, edit ${file} and repeat this command with --force.`
     : `These places follow your changes in ${file}; delete it for a new proposal.`;
-  print(`Wrote ${written}.\n${choices}${source}\n${sizeText(request, planned)}\n\nNext:\n${next}`);
+  print(`Wrote ${written}.\n${choices}${source}\n${sizeText(request, planned)}\n\nNext:\n${next}\n${stop}`);
   for (const warning of warningsOf(request, { hasTraffic: command.requests !== undefined })) warn(warning);
 }
 

@@ -8,19 +8,17 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, delimiter, dirname, join } from "node:path";
-import { setTimeout as wait } from "node:timers/promises";
 import { CreateTableCommand, DynamoDBClient, GetItemCommand, PutItemCommand } from "@aws-sdk/client-dynamodb";
 import { choosePorts } from "@azimuth/local-cluster/local-ports.ts";
 import { withoutColours } from "@azimuth/harness/programs/program.ts";
 import { hookProjects } from "../../test/runners/hook-projects.ts";
+import { until } from "../../test/wait.ts";
 import { root } from "../source-files.ts";
 import { TrialSteps } from "../trial-steps.ts";
 import { runAsUser } from "../user-environment.ts";
 
 const oldestNode = "18.20.8";
 const [oldestNpm, newestNpm] = ["9.9.4", "12.2.3"];
-/** The timeout, about ten times what an idle machine needs. */
-const limitMs = 900_000;
 /**
  * The size that docs/install.md states. The services are in the package twice: as programs, and as the script of the
  * single-process cluster.
@@ -105,7 +103,7 @@ process.exit();
 /** Runs a command in `folder` as a user would, with the given `node` on the path, and returns its output. */
 async function run(folder: string, node: string, ...command: string[]): Promise<string> {
   const env = { PATH: [dirname(node), process.env["PATH"]].join(delimiter) };
-  return (await runAsUser(folder, command, { env, timeoutMs: Math.max(1, limitMs - steps.elapsedMs) })).output;
+  return (await runAsUser(folder, command, { env })).output;
 }
 
 /** Returns the CSV file of a built-in experiment. */
@@ -267,10 +265,7 @@ async function useLibrary({ folder, node }: Place): Promise<void> {
   });`;
   await assert.rejects(run(folder, node, "node", "--eval", abandoningTest), /ended with SIGKILL/);
   const directory = readFileSync(join(folder, "directory"), "utf8");
-  while (existsSync(directory)) {
-    assert.ok(steps.elapsedMs < limitMs, `${directory} is still there`);
-    await wait(100);
-  }
+  await until(`${directory} is deleted`, () => !existsSync(directory));
 }
 
 /** The program calls the endpoint without an SDK, and repeats its request if the connection breaks. */

@@ -3,7 +3,7 @@
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import { stopSignals } from "@azimuth/harness/programs/program.ts";
 import { failure, type HttpReply } from "@azimuth/operator/http.ts";
-import { numberAt, stringAt } from "@azimuth/operator/json-fields.ts";
+import { listAt, numberAt, stringAt } from "@azimuth/operator/json-fields.ts";
 import { claimMsMax, containerActions, type Holder } from "@azimuth/zonal-service/containers/protocol.ts";
 import type { Containers } from "./containers.ts";
 
@@ -55,6 +55,7 @@ export class AgentApi {
       const gatewayPort = numberAt(body, "gatewayPort");
       this.#hand({ id, kind, host, balancerPort, relayPorts, ...(isPort(gatewayPort) && { gatewayPort }) });
     }
+    this.#deps.containers.noteStarted(listAt(body, "startedRuns"));
     this.#expiry?.cancel();
     this.#expiry = this.#deps.clock.after(claimMsMax, () => this.#hand(undefined));
     return this.#state;

@@ -21,6 +21,8 @@ interface Container {
   /** The run that is shutting down, and the run that has been killed. */
   stopping?: string | null;
   killed?: string | null;
+  /** The last run whose start was complete. */
+  started?: string;
 }
 
 export interface ContainerRun {
@@ -60,8 +62,15 @@ export class Containers {
 
   list(): readonly ContainerState[] {
     this.#scan();
-    return [...this.#byName].flatMap(([name, { zone, run, killed, addresses: [address = null] }]) =>
-      (zone === undefined ? [] : [{ name, zone, address, run: run === killed ? null : run }]));
+    return [...this.#byName].flatMap(([name, { zone, run, killed, started, addresses: [address = null] }]) =>
+      (zone === undefined ? []
+        : [{ name, zone, address, run: run === killed ? null : run, hasStarted: run === started }]));
+  }
+
+  noteStarted(runs: readonly unknown[]): void {
+    for (const container of this.#byName.values()) {
+      if (container.run !== null && runs.includes(container.run)) container.started = container.run;
+    }
   }
 
   /** Returns the container that has this IP address now. */

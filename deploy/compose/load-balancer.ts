@@ -78,10 +78,10 @@ await runMain("load balancer", async () => {
     if (holder === undefined || destination !== undefined) continue;
     const restarting = restart;
     [restart, ending] = [undefined, new Ending()];
-    const access = { ...composed, kind: "load balancer", restarts: restarting !== undefined } as const;
+    const access = { ...composed, kind: "load balancer" } as const;
     await runStandingService({
       clock, ending, seed: random.integer(2 ** 31), report: say,
-      open: (request) => openContainerDeployment(own, access, request),
+      open: (request) => openContainerDeployment(own, access, { ...request, isRestart: restarting !== undefined }),
       callConsole: (body) => callConsole("service", body),
       onReady(url) {
         destination = { host: "127.0.0.1", port: Number(new URL(url).port) };

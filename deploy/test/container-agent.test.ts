@@ -6,6 +6,7 @@ import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
 import { readComposeService } from "@azimuth/cli/compose/compose-service.ts";
 import { Ending } from "@azimuth/harness/sleep.ts";
 import { ContainerClaim } from "@azimuth/zonal-service/containers/container-claim.ts";
+import { killForRestart } from "@azimuth/zonal-service/containers/kill-for-restart.ts";
 import { claimMsMax, containerOf, dependencyName, type Claim } from "@azimuth/zonal-service/containers/protocol.ts";
 import { ServiceEvidence } from "@azimuth/zonal-service/evidence.ts";
 import { Fleet } from "@azimuth/zonal-service/instances/fleet.ts";
@@ -44,9 +45,9 @@ function createWorld(names: readonly string[], held: readonly string[] = []) {
         clock.advance(10);
       }
     },
-    async claim(id: string, kind: Claim["kind"] = "drill", isSilent = () => false) {
+    async claim(id: string, kind: Claim["kind"] = "drill", isSilent = () => false, started: readonly string[] = []) {
       const claim = new ContainerClaim(clock, async (path, body) => (isSilent() ? undefined : api.serve(path, body, "10.0.0.99")));
-      await claim.acquire({ id, kind, balancerPort: 1, relayPorts: { "instance-2": 2 } });
+      await claim.acquire({ id, kind, balancerPort: 1, relayPorts: { "instance-2": 2 } }, () => started);
       return claim;
     },
   };
@@ -157,6 +158,74 @@ test("a new instance waits for its first start, whoever holds the claim meanwhil
   await claim.launch("instance-1");
   await claim.release();
   assert.deepEqual(world.processes(), ["instance-1 1", "instance-2 2 frozen"]);
+});
+
+const instances = ["instance-1", "instance-2", "instance-3"];
+
+/** Restarts the instances as a drill does. `isReady` gets the id of a process. */
+async function restart(world: ReturnType<typeof createWorld>, isReady: (pid: number) => boolean, ending = new Ending()) {
+  const { service } = readComposeService({
+    AZIMUTH_COMPOSE_SERVICE: "service: { compose: api, port: 80, startup: 30s }", AZIMUTH_CONTAINER_AGENT: "agent:1",
+  }) ?? assert.fail();
+  const [claim, placements] = [await world.claim("drill"), placePrograms(service, ["us-east-1"], "us-east-1")];
+  const fleet = new Fleet({
+    clock: world.clock, evidence: new ServiceEvidence(world.clock), report() {}, launch: ({ name }) => claim.launch(name),
+    async check(name) {
+      const run = claim.stateOf(name)?.run;
+      return run && isReady(Number(run)) ? undefined : { reason: "closed", text: "it refused the connection" };
+    },
+  }, service, placements);
+  await killForRestart({ claim, kind: "drill", fleet }, { service, placements, report() {} }, ending);
+  await fleet.start(ending);
+  return fleet.results.map(({ starts, crashes }) => ({ starts, crashes }));
+}
+
+test("a restart lets the instances complete their first start, and then replaces each of them", async () => {
+  const world = createWorld(instances, instances);
+  let hasMigrated = false;
+  const restarted = restart(world, () => hasMigrated);
+  await world.pass(10_000);
+  assert.deepEqual(world.processes(), ["instance-1 1", "instance-2 2 frozen", "instance-3 3 frozen"]);
+  hasMigrated = true;
+  await world.pass(3_000);
+  assert.deepEqual(world.processes(), ["instance-1 4", "instance-2 5", "instance-3 6"]);
+  assert.deepEqual(await restarted, instances.map(() => ({ starts: 1, crashes: 0 })));
+});
+
+test("a restart that is interrupted during the first start kills nothing", async () => {
+  const [world, ending] = [createWorld(instances), new Ending()];
+  const restarted = restart(world, () => false, ending);
+  await world.pass(1_000);
+  ending.end();
+  await Promise.all([restarted, world.pass(1_000)]);
+  assert.deepEqual(world.processes(), ["instance-1 1", "instance-2 2", "instance-3 3"]);
+});
+
+test("a restart does not wait for instances that had started and now hang", async () => {
+  const world = createWorld(instances);
+  await world.claim("standing", "load balancer", undefined, instances);
+  await world.pass(500);
+  const restarted = restart(world, (pid) => pid > 3);
+  await world.pass(3_000);
+  assert.deepEqual(world.processes(), ["instance-1 4", "instance-2 5", "instance-3 6"]);
+  await restarted;
+});
+
+test("a restart waits for a container that Compose has created anew", async () => {
+  const world = createWorld(instances);
+  const standing = await world.claim("standing", "load balancer", undefined, instances);
+  await world.pass(500);
+  await standing.release();
+  world.exit(3);
+  world.start("instance-3");
+  let hasMigrated = false;
+  const restarted = restart(world, (pid) => pid !== 4 || hasMigrated);
+  await world.pass(3_000);
+  assert.deepEqual(world.processes(), ["instance-1 1", "instance-2 2", "instance-3 4"]);
+  hasMigrated = true;
+  await world.pass(3_000);
+  assert.deepEqual(world.processes(), ["instance-1 5", "instance-2 6", "instance-3 7"]);
+  await restarted;
 });
 
 test("the agent survives a signal that the system refuses, and the drill learns of it", async () => {

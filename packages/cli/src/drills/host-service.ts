@@ -35,7 +35,7 @@ export function hostService(
   { invocation: { folder }, environment }: CommandContext, { clock, random }: DrillDeps,
   { command, target, guard, planned }: ServiceHostSpec,
 ): ServiceHost {
-  const { allowAws, redirect, allowRemote = false, env = [], composed, restartsInstances: restarts = false } = command;
+  const { allowAws, redirect, allowRemote = false, env = [], composed, restartsInstances = false } = command;
   const events: GuardEvents[] = [];
   // A fault closes these ports, so a refusal there does not show a wrong endpoint.
   const backendPorts = new Set<number>();
@@ -54,8 +54,8 @@ export function hostService(
       const { openRealDeployment } = await import("@azimuth/zonal-service/real-deployment.ts");
       const deployment = await openRealDeployment({
         clock, random, folder, environment, commandEnvironment: guard.environment, target, openGuard: openOwnGuard,
-        allowsRemote: allowRemote, containers: composed && { ...composed, kind: "drill", restarts },
-      }, request);
+        allowsRemote: allowRemote, containers: composed && { ...composed, kind: "drill" },
+      }, restartsInstances ? { ...request, isRestart: true } : request);
       return {
         ...deployment,
         async start(ending) {

@@ -39,8 +39,11 @@ export class ContainerClaim {
     this.#call = call;
   }
 
-  /** Takes the claim, and repeats it until it ends. Throws a ServiceError if it cannot be had. */
-  async acquire(claim: Claim): Promise<void> {
+  /**
+   * Takes the claim, and repeats it until it ends. Throws a ServiceError if it cannot be had. `listStarted` returns
+   * the containers whose start is complete.
+   */
+  async acquire(claim: Claim, listStarted: () => readonly string[] = () => []): Promise<void> {
     this.#id = claim.id;
     const status = await this.#send("/claim", claim);
     if (status === undefined) {
@@ -50,7 +53,9 @@ export class ContainerClaim {
     void (async () => {
       while (!this.ending.isOver) {
         await sleep(this.#clock, pollMs, this.ending);
-        if (!this.ending.isOver) await this.#send("/claim", { ...claim, isRepeated: true });
+        if (this.ending.isOver) return;
+        const startedRuns = listStarted().flatMap((name) => this.stateOf(name)?.run ?? []);
+        await this.#send("/claim", { ...claim, isRepeated: true, startedRuns });
       }
     })();
   }

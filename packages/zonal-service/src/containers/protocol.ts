@@ -24,6 +24,8 @@ export interface Claim {
   readonly gatewayPort?: number | undefined;
   /** Set in each request after the first. */
   readonly isRepeated?: boolean;
+  /** The runs that the holder no longer waits for. The agent keeps that for later holders. */
+  readonly startedRuns?: readonly string[];
 }
 
 export interface Holder extends Claim {
@@ -42,6 +44,8 @@ export interface ContainerState {
   readonly zone: string;
   /** Identifies the current start of the container; null while it is down. */
   readonly run: string | null;
+  /** Whether a holder has named the current run in `startedRuns`. */
+  readonly hasStarted: boolean;
   /** Its last known IP address. */
   readonly address: string | null;
 }

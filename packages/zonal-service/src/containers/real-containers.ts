@@ -6,6 +6,7 @@ import { openInstances, type InstanceHost, type NetworkDeps, type Targets } from
 import { programOf } from "../programs.ts";
 import type { ServiceSpec } from "../spec.ts";
 import { ContainerClaim, type CallAgent } from "./container-claim.ts";
+import { killForRestart } from "./kill-for-restart.ts";
 import { containerOf, type Claim } from "./protocol.ts";
 import { connectTo } from "./real-messages.ts";
 import { RemoteGateways } from "./real-remote-gateways.ts";
@@ -13,15 +14,13 @@ import { RemoteGateways } from "./real-remote-gateways.ts";
 export interface ContainerAccess {
   readonly call: CallAgent;
   readonly kind: Claim["kind"];
-  /** Whether the instances start anew. Otherwise they are used as they run. */
-  readonly restarts: boolean;
 }
 
 export async function openContainers(
-  deps: NetworkDeps, { call, kind, restarts }: ContainerAccess, request: DeploymentRequest,
+  deps: NetworkDeps, { call, kind }: ContainerAccess, request: DeploymentRequest,
 ): Promise<Targets> {
   const { clock, random } = deps;
-  const { service, placements } = request;
+  const { service } = request;
   const claim = new ContainerClaim(clock, call);
   const gateways = new RemoteGateways(deps, request);
   const relayPorts: Record<string, number> = {};
@@ -41,19 +40,20 @@ export async function openContainers(
   };
   // A backend may itself wait for the load balancer, so only a drill waits for the backends.
   const targets = await openInstances(deps, { ...host, awaitsBackends: kind === "drill" }, request);
+  let isDrilling = false;
+  // A run that begins during a drill replaces one that had started, and the drill's faults may keep it from starting.
+  const listStarted = (): readonly string[] =>
+    targets.statuses().filter(({ isReady }) => isReady || isDrilling).map(({ name }) => containerOf(service, name));
   return {
     ...targets,
     findGap: () => (claim.isLost ? "the drill lost control of the service's containers" : claim.gap ?? gateways.gap),
     async start(ending, balancerPort) {
       const id = Buffer.from(random.bytes(8)).toString("hex");
-      await claim.acquire({ id, kind, balancerPort, relayPorts, gatewayPort: gateways.port });
+      await claim.acquire({ id, kind, balancerPort, relayPorts, gatewayPort: gateways.port }, listStarted);
       claim.ending.onEnd(() => claim.isLost && request.onLost?.());
-      if (restarts || request.isRestart === true) {
-        // A dependency may have data that only the project's own start puts there.
-        await Promise.all(placements.filter(({ name }) => !isDependency(programOf(service, name)))
-          .map(({ name }) => claim.act(containerOf(service, name), "kill")));
-      }
+      if (request.isRestart === true) await killForRestart({ claim, kind, fleet: targets }, request, ending);
       await targets.start(ending, balancerPort);
+      isDrilling = kind === "drill" && !ending.isOver;
       if (kind === "drill") await gateways.requireAll(ending);
     },
     async close() {
@@ -61,10 +61,6 @@ export async function openContainers(
       return targets.close();
     },
   };
-}
-
-function isDependency({ protocol, isDirect }: ServiceSpec): boolean {
-  return protocol === "tcp" || isDirect === true;
 }
 
 /** `position` is that of the instance among those of its program. The first worker has the service's own name. */

@@ -97,17 +97,22 @@ export class Fleet {
     const unawaited = awaitsBackends ? [] : this.#service.backends ?? [];
     for (const program of unawaited) this.balancerOf(program).startChecks();
     for (const { program, instance } of this.#members) if (unawaited.includes(program)) instance.set("running");
-    await this.#inOrder((program) => calleesOf(this.#service, program), async (members) => {
-      const [first, ...others] = members.filter(({ program }) => !unawaited.includes(program));
-      for (const group of first === undefined ? [] : [[first], others]) {
-        if (ending.isOver || this.#phase === "closed") return;
-        for (const { instance } of group) instance.set("running");
-        await Promise.all(group.map((member) => this.#readiness.require(member, ending)));
-      }
-    });
+    await this.#startInOrder(ending, unawaited);
     if (this.#phase === "closed") return;
     this.#phase = "running";
     for (const [program, balancer] of this.#balancerByProgram) if (!unawaited.includes(program)) balancer.startChecks();
+  }
+
+  /** Waits for all instances as `start` does, and then kills the named ones, so that `start` starts them anew. */
+  async killWhenReady(names: readonly string[], ending: Ending): Promise<void> {
+    await this.#startInOrder(ending, []);
+    if (ending.isOver || this.#phase === "closed") return;
+    await Promise.all(this.#members.filter(({ name }) => names.includes(name)).map(({ name, instance }) => {
+      instance.set("killed");
+      instance.forgetStarts();
+      this.#readiness.noteEnd(name);
+      return instance.untilExited();
+    }));
   }
 
   get results(): readonly InstanceResult[] {
@@ -201,6 +206,17 @@ export class Fleet {
       await Promise.all(members.map(({ instance }) => instance.untilExited()));
     });
     return this.results;
+  }
+
+  #startInOrder(ending: Ending, omitted: readonly ServiceSpec[]): Promise<void> {
+    return this.#inOrder((program) => calleesOf(this.#service, program), async (members) => {
+      const [first, ...others] = members.filter(({ program }) => !omitted.includes(program));
+      for (const group of first === undefined ? [] : [[first], others]) {
+        if (ending.isOver || this.#phase === "closed") return;
+        for (const { instance } of group) instance.set("running");
+        await Promise.all(group.map((member) => this.#readiness.require(member, ending)));
+      }
+    });
   }
 
   /** Calls `work` with the instances of each program, once it has ended for that program's `earlier` ones. */

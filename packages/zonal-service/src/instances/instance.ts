@@ -108,6 +108,11 @@ export class Instance {
     await this.#supervising;
   }
 
+  /** Leaves the processes so far out of the result. */
+  forgetStarts(): void {
+    this.#starts = 0;
+  }
+
   get #wantsProcess(): boolean {
     return this.#condition === "running" || this.#condition === "paused";
   }

@@ -79,7 +79,7 @@ export const idleConnectionMs = 1_000;
 
 export async function openInstances(
   deps: NetworkDeps, host: InstanceHost, request: DeploymentRequest,
-): Promise<Targets> {
+): Promise<Targets & Pick<Fleet, "killWhenReady">> {
   const { service, placements, evidence, report } = request;
   const wiringByName = new Map<string, Wiring>();
   const wiringOf = (name: string): Wiring => wiringByName.get(name) as Wiring;
@@ -121,6 +121,7 @@ export async function openInstances(
   return {
     route: (preferred, program) => fleet.balancerOf(program).route(preferred),
     start: (ending) => fleet.start(ending, host.awaitsBackends),
+    killWhenReady: (names, ending) => fleet.killWhenReady(names, ending),
     inject: (fault) => fleet.inject(fault), instances: () => fleet.results, statuses: () => fleet.statuses,
     notes: () => [...gateways.notes(), ...(otherStatus === undefined ? [] : [
       `The health check got HTTP ${otherStatus}, which an Application Load Balancer by default counts as a failure.`,

@@ -162,8 +162,8 @@ test("a new instance waits for its first start, whoever holds the claim meanwhil
 
 const instances = ["instance-1", "instance-2", "instance-3"];
 
-/** Restarts the instances as a drill does. `isReady` gets the id of a process. */
-async function restart(world: ReturnType<typeof createWorld>, isReady: (pid: number) => boolean, ending = new Ending()) {
+/** Restarts the instances as a drill does. `isReady` gets the id of a process, and its "status" is an HTTP error. */
+async function restart(world: ReturnType<typeof createWorld>, isReady: (pid: number) => boolean | "status", ending = new Ending()) {
   const { service } = readComposeService({
     AZIMUTH_COMPOSE_SERVICE: "service: { compose: api, port: 80, startup: 30s }", AZIMUTH_CONTAINER_AGENT: "agent:1",
   }) ?? assert.fail();
@@ -172,10 +172,12 @@ async function restart(world: ReturnType<typeof createWorld>, isReady: (pid: num
     clock: world.clock, evidence: new ServiceEvidence(world.clock), report() {}, launch: ({ name }) => claim.launch(name),
     async check(name) {
       const run = claim.stateOf(name)?.run;
-      return run && isReady(Number(run)) ? undefined : { reason: "closed", text: "it refused the connection" };
+      const result = run ? isReady(Number(run)) : false;
+      return result === true ? undefined : { reason: result || "closed", text: "it failed" };
     },
   }, service, placements);
   await killForRestart({ claim, kind: "drill", fleet }, { service, placements, report() {} }, ending);
+  if (!ending.isOver) assert.equal(fleet.balancerOf().route(), undefined, "a killed instance gets no requests");
   await fleet.start(ending);
   return fleet.results.map(({ starts, crashes }) => ({ starts, crashes }));
 }
@@ -211,7 +213,31 @@ test("a restart does not wait for instances that had started and now hang", asyn
   await restarted;
 });
 
-test("a restart waits for a container that Compose has created anew", async () => {
+test("a restart does not take a first instance that has become a standby for one that cannot start", async () => {
+  const world = createWorld(instances);
+  await world.claim("standing", "load balancer", undefined, ["instance-2"]);
+  await world.pass(500);
+  const restarted = restart(world, (pid) => pid === 2 || pid > 3 || "status");
+  await world.pass(12_000);
+  assert.deepEqual(world.processes(), ["instance-1 4", "instance-2 5", "instance-3 6"]);
+  await restarted;
+});
+
+test("a restart does not charge the exit of an old process to the new one", async () => {
+  const world = createWorld(instances);
+  let hasMigrated = false;
+  const restarted = restart(world, (pid) => pid !== 3 || hasMigrated);
+  await world.pass(1_000);
+  world.exit(2);
+  world.start("instance-2");
+  await world.pass(3_000);
+  hasMigrated = true;
+  await world.pass(3_000);
+  assert.deepEqual(world.processes(), ["instance-1 5", "instance-2 6", "instance-3 7"]);
+  await restarted;
+});
+
+test("a restart waits for a container that Compose has created anew, and not for the others, which hang", async () => {
   const world = createWorld(instances);
   const standing = await world.claim("standing", "load balancer", undefined, instances);
   await world.pass(500);
@@ -219,7 +245,7 @@ test("a restart waits for a container that Compose has created anew", async () =
   world.exit(3);
   world.start("instance-3");
   let hasMigrated = false;
-  const restarted = restart(world, (pid) => pid !== 4 || hasMigrated);
+  const restarted = restart(world, (pid) => pid > 4 || (pid === 4 && hasMigrated));
   await world.pass(3_000);
   assert.deepEqual(world.processes(), ["instance-1 1", "instance-2 2", "instance-3 4"]);
   hasMigrated = true;

@@ -1,5 +1,5 @@
 // Kills the containers of a Compose project's HTTP services and workers, so that their next start gives new processes.
-// A container that is still starting may be migrating or seeding data, so a drill first waits until all are ready.
+// A container that is still starting may be migrating or seeding data, so a drill first waits until it is ready.
 import type { Ending } from "@azimuth/harness/sleep.ts";
 import type { DeploymentRequest } from "../deployment.ts";
 import type { Fleet } from "../instances/fleet.ts";
@@ -21,13 +21,13 @@ export async function killForRestart(
 ): Promise<void> {
   // A dependency may have data that only the project's own start puts there.
   const names = placements.map(({ name }) => name).filter((name) => !isDependency(programOf(service, name)));
-  const containers = names.map((name) => containerOf(service, name));
+  const started = names.filter((name) => claim.stateOf(containerOf(service, name))?.hasStarted === true);
   // The load balancer restarts only a service that has been ready, and a backend may itself wait for the load balancer.
-  if (kind === "drill" && containers.some((name) => claim.stateOf(name)?.hasStarted !== true)) {
+  if (kind === "drill" && started.length < names.length) {
     report("The instances will be restarted as soon as they have completed their start.");
-    return fleet.killWhenReady(names, ending);
+    return fleet.killWhenReady(names, started, ending);
   }
-  await Promise.all(containers.map((name) => claim.act(name, "kill")));
+  await Promise.all(names.map((name) => claim.act(containerOf(service, name), "kill")));
 }
 
 function isDependency({ protocol, isDirect }: ServiceSpec): boolean {

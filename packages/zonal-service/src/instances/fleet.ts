@@ -97,21 +97,30 @@ export class Fleet {
     const unawaited = awaitsBackends ? [] : this.#service.backends ?? [];
     for (const program of unawaited) this.balancerOf(program).startChecks();
     for (const { program, instance } of this.#members) if (unawaited.includes(program)) instance.set("running");
-    await this.#startInOrder(ending, unawaited);
+    await this.#startInOrder(ending, ({ program }) => !unawaited.includes(program));
     if (this.#phase === "closed") return;
     this.#phase = "running";
     for (const [program, balancer] of this.#balancerByProgram) if (!unawaited.includes(program)) balancer.startChecks();
   }
 
-  /** Waits for all instances as `start` does, and then kills the named ones, so that `start` starts them anew. */
-  async killWhenReady(names: readonly string[], ending: Ending): Promise<void> {
-    await this.#startInOrder(ending, []);
+  /**
+   * Waits as `start` does, and then kills the instances of `names`, so that `start` starts them anew. It does not wait
+   * for those of them that are in `started`, which may hang by now.
+   */
+  async killWhenReady(names: readonly string[], started: readonly string[], ending: Ending): Promise<void> {
+    for (const { name, instance } of this.#members.filter((member) => started.includes(member.name))) {
+      instance.set("running");
+      this.#readiness.assumeReady(name);
+    }
+    await this.#startInOrder(ending, ({ name }) => !started.includes(name));
     if (ending.isOver || this.#phase === "closed") return;
-    await Promise.all(this.#members.filter(({ name }) => names.includes(name)).map(({ name, instance }) => {
+    await Promise.all(this.#members.filter(({ name }) => names.includes(name)).map(async (member) => {
+      const { name, instance, balancer } = member;
       instance.set("killed");
+      balancer.register(name);
+      await instance.untilExited();
       instance.forgetStarts();
-      this.#readiness.noteEnd(name);
-      return instance.untilExited();
+      this.#readiness.forget(name);
     }));
   }
 
@@ -208,9 +217,9 @@ export class Fleet {
     return this.results;
   }
 
-  #startInOrder(ending: Ending, omitted: readonly ServiceSpec[]): Promise<void> {
+  #startInOrder(ending: Ending, isAwaited: (member: Member) => boolean): Promise<void> {
     return this.#inOrder((program) => calleesOf(this.#service, program), async (members) => {
-      const [first, ...others] = members.filter(({ program }) => !omitted.includes(program));
+      const [first, ...others] = members.filter(isAwaited);
       for (const group of first === undefined ? [] : [[first], others]) {
         if (ending.isOver || this.#phase === "closed") return;
         for (const { instance } of group) instance.set("running");

@@ -94,6 +94,17 @@ export class Readiness {
     if (exit !== undefined) this.#exitByName.set(name, exit);
   }
 
+  /** Notes that the current process has passed the checks of an earlier supervisor. */
+  assumeReady(name: string): void {
+    this.#ready.add(name);
+  }
+
+  /** Makes the next process of an instance count as its first. */
+  forget(name: string): void {
+    this.noteEnd(name);
+    this.#exitByName.delete(name);
+  }
+
   /** Returns undefined if the instance is healthy. */
   async check(name: string, timeoutMs: number): Promise<FailedCheck | undefined> {
     const member = this.#members.find((each) => each.name === name) as Member;

@@ -121,7 +121,7 @@ export async function openInstances(
   return {
     route: (preferred, program) => fleet.balancerOf(program).route(preferred),
     start: (ending) => fleet.start(ending, host.awaitsBackends),
-    killWhenReady: (names, ending) => fleet.killWhenReady(names, ending),
+    killWhenReady: (names, started, ending) => fleet.killWhenReady(names, started, ending),
     inject: (fault) => fleet.inject(fault), instances: () => fleet.results, statuses: () => fleet.statuses,
     notes: () => [...gateways.notes(), ...(otherStatus === undefined ? [] : [
       `The health check got HTTP ${otherStatus}, which an Application Load Balancer by default counts as a failure.`,

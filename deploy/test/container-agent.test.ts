@@ -168,9 +168,11 @@ async function restart(world: ReturnType<typeof createWorld>, isReady: (pid: num
     AZIMUTH_COMPOSE_SERVICE: "service: { compose: api, port: 80, startup: 30s }", AZIMUTH_CONTAINER_AGENT: "agent:1",
   }) ?? assert.fail();
   const [claim, placements] = [await world.claim("drill"), placePrograms(service, ["us-east-1"], "us-east-1")];
-  const fleet = new Fleet({
-    clock: world.clock, evidence: new ServiceEvidence(world.clock), report() {}, launch: ({ name }) => claim.launch(name),
+  const [evidence, routed] = [new ServiceEvidence(world.clock), new Set<string | undefined>()];
+  const fleet: Fleet = new Fleet({
+    clock: world.clock, evidence, report() {}, launch: ({ name }) => claim.launch(name),
     async check(name) {
+      routed.add(fleet.balancerOf().route()?.target);
       const run = claim.stateOf(name)?.run;
       const result = run ? isReady(Number(run)) : false;
       return result === true ? undefined : { reason: result || "closed", text: "it failed" };
@@ -178,8 +180,11 @@ async function restart(world: ReturnType<typeof createWorld>, isReady: (pid: num
   }, service, placements);
   await killForRestart({ claim, kind: "drill", fleet }, { service, placements, report() {} }, ending);
   if (!ending.isOver) assert.equal(fleet.balancerOf().route(), undefined, "a killed instance gets no requests");
+  const routedWhileWaiting = [...routed];
   await fleet.start(ending);
-  return fleet.results.map(({ starts, crashes }) => ({ starts, crashes }));
+  if (!ending.isOver) assert.deepEqual(fleet.results.map(({ starts, crashes }) => [starts, crashes]), [[1, 0], [1, 0], [1, 0]]);
+  assert.deepEqual(evidence.periods, []);
+  return routedWhileWaiting;
 }
 
 test("a restart lets the instances complete their first start, and then replaces each of them", async () => {
@@ -191,7 +196,7 @@ test("a restart lets the instances complete their first start, and then replaces
   hasMigrated = true;
   await world.pass(3_000);
   assert.deepEqual(world.processes(), ["instance-1 4", "instance-2 5", "instance-3 6"]);
-  assert.deepEqual(await restarted, instances.map(() => ({ starts: 1, crashes: 0 })));
+  await restarted;
 });
 
 test("a restart that is interrupted during the first start kills nothing", async () => {
@@ -251,7 +256,7 @@ test("a restart waits for a container that Compose has created anew, and not for
   hasMigrated = true;
   await world.pass(3_000);
   assert.deepEqual(world.processes(), ["instance-1 5", "instance-2 6", "instance-3 7"]);
-  await restarted;
+  assert.deepEqual(await restarted, ["instance-1", "instance-2"], "the others get requests while it starts");
 });
 
 test("the agent survives a signal that the system refuses, and the drill learns of it", async () => {

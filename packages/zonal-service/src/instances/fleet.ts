@@ -108,8 +108,10 @@ export class Fleet {
    * for those of them that are in `started`, which may hang by now.
    */
   async killWhenReady(names: readonly string[], started: readonly string[], ending: Ending): Promise<void> {
-    for (const { name, instance } of this.#members.filter((member) => started.includes(member.name))) {
+    for (const { name, instance, balancer } of this.#members.filter((member) => started.includes(member.name))) {
       instance.set("running");
+      // The others may call it while they start.
+      balancer.noteCheck(name, undefined);
       this.#readiness.assumeReady(name);
     }
     await this.#startInOrder(ending, ({ name }) => !started.includes(name));
@@ -119,9 +121,10 @@ export class Fleet {
       instance.set("killed");
       balancer.register(name);
       await instance.untilExited();
-      instance.forgetStarts();
+      instance.resetCounts();
       this.#readiness.forget(name);
     }));
+    this.#deps.evidence.beginAnew();
   }
 
   get results(): readonly InstanceResult[] {

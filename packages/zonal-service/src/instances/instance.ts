@@ -109,8 +109,8 @@ export class Instance {
   }
 
   /** Leaves the processes so far out of the result. */
-  forgetStarts(): void {
-    this.#starts = 0;
+  resetCounts(): void {
+    [this.#starts, this.#crashes] = [0, 0];
   }
 
   get #wantsProcess(): boolean {

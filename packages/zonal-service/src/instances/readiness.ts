@@ -103,6 +103,7 @@ export class Readiness {
   forget(name: string): void {
     this.noteEnd(name);
     this.#exitByName.delete(name);
+    this.#deps.evidence.setState(name, "crashed", false);
   }
 
   /** Returns undefined if the instance is healthy. */

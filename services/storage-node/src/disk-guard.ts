@@ -58,6 +58,8 @@ export interface DiskGuard {
   rejection(group: number, growth: Growth): string | undefined;
   /** Returns undefined while the free space is unknown. */
   status(): DiskStatus | undefined;
+  /** The free bytes above the reserve at the last measurement, at least 0; undefined while they are unknown. */
+  readonly spareBytes: number | undefined;
 }
 
 const megabyte = 2 ** 20;
@@ -137,6 +139,9 @@ export function createDiskGuard(deps: DiskGuardDeps): DiskGuard {
       return reasonFor(full.map(nodeOfReplica).map((node) => deps.nameOf(node) ?? `node ${node}`));
     },
     status: () => latest,
+    get spareBytes() {
+      return latest === undefined ? undefined : Math.max(0, latest.freeBytes - latest.reserveBytes);
+    },
   };
 }
 

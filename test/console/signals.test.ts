@@ -39,7 +39,7 @@ test("the Signals page locates a dead node, a full disk and lost responses, and 
     assert.equal(panels.find(({ id }) => id === "hot-key")?.series[0]?.values.at(-1), 1);
   });
   for (const [alert, panel, row] of [
-    ["DiskFailing", "Free space", /node-4 az-1\s*0 KiB/],
+    ["DiskFailing", "Free space", /node-4 az-1\s*0 B/],
     ["RequestsFailing", "Lost responses", /router-1.*[1-9]\/s/],
     ["ProcessDown", "Processes", /node-1.*refuses/],
   ] as const) {

@@ -37,17 +37,17 @@ test("the table shows zones in order, unhealthy states in words, and problems wi
     "local   http://127.0.0.1:8000",
     "",
     "ZONE  NODE    STATE    FOR   PID  REPLICAS  LEADS  LOG",
-    "az-1  node-1  running  90 s  41   2         1      2 KiB",
+    "az-1  node-1  running  90 s  41   2         1      2 KB",
     "az-2  node-2  killed   90 s  -    -         -      -",
     "",
     "ZONE  PROCESS   STATE    FOR   PID",
     "-     router-1  running  90 s  42",
     "",
     "TABLE  PARTITIONS  SPLITTING  ITEMS  SIZE",
-    "music  1           0          40     5 KiB",
+    "music  1           0          40     4.9 KB",
     "",
-    "PARTITION  TABLE  TOKENS     ITEMS  SIZE   LEADER  TERM  COMMIT  QUORUM  APPLIED",
-    "1          music  0000…7fff  40     5 KiB  none    3     9       NO      node-1:8 node-2:- (down, 4 behind)",
+    "PARTITION  TABLE  TOKENS     ITEMS  SIZE    LEADER  TERM  COMMIT  QUORUM  APPLIED",
+    "1          music  0000…7fff  40     4.9 KB  none    3     9       NO      node-1:8 node-2:- (down, 4 behind)",
     "",
     "The agent at host:1 does not respond: ECONNREFUSED.",
     "",
@@ -63,7 +63,7 @@ test("a split under way is beside the range, both halves are rows of their own, 
     { ...parent, group: 0, table: null, firstToken: null, lastToken: null },
   ];
   const text = statusTable({ ...status, partitions }, { colour: false, now: 0 });
-  assert.match(text, /^music +2 +1 +42 +5 KiB$/m);
+  assert.match(text, /^music +2 +1 +42 +5 KB$/m);
   assert.match(text, /^music\/by-genre +1 +0 +7 /m);
   assert.match(text, /^1 +music +0000…7fff splitting → 12 at 4000… +40 /m);
   assert.match(text, /^2 +music +8000…ffff +2 /m);

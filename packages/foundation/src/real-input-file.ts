@@ -1,6 +1,7 @@
 // Reads the files that users name, each up to a limit. A path may lead to a pipe or a device, whose size is unknown,
 // so the limit applies to the bytes that arrive. docs/reference/limits.md states the limits.
 import { closeSync, constants, fstatSync, openSync, readSync } from "node:fs";
+import { bytesText } from "./bytes-text.ts";
 
 const megabyte = 2 ** 20;
 
@@ -74,6 +75,5 @@ function readAvailable(descriptor: number, buffer: Buffer): number | undefined {
 }
 
 export function tooLarge(subject: string, bytesMax: number): InputFileError {
-  const limit = bytesMax < megabyte ? `${bytesMax / 1024} KB` : `${(bytesMax / megabyte).toLocaleString("en")} MB`;
-  return new InputFileError(`${subject} is larger than the limit of ${limit}`);
+  return new InputFileError(`${subject} is larger than the limit of ${bytesText(bytesMax)}`);
 }

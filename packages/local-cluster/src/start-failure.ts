@@ -2,6 +2,7 @@
 // end of the log of the process that failed.
 import { existsSync, readFileSync, statfsSync, statSync } from "node:fs";
 import { join } from "node:path";
+import { bytesText } from "@azimuth/foundation/bytes-text.ts";
 
 /** An error that the user can act on. Its message is shown without a stack trace. */
 export class ClusterError extends Error {
@@ -24,7 +25,7 @@ export class ProcessEnded extends ClusterError {
 }
 
 const linesShown = 12;
-const megabytesNeeded = 100;
+const bytesNeeded = 100 * 2 ** 20;
 
 /** Reads what the processes have logged since this start began. Log files are kept across starts. */
 export class StartLogs {
@@ -56,9 +57,9 @@ export class StartLogs {
 /** Returns a warning if the disk is nearly full. Some failures for lack of space do not name their cause. */
 export function lowSpaceWarning(directory: string): string | undefined {
   const { bavail, bsize } = statfsSync(directory);
-  const megabytes = Math.floor((bavail * bsize) / 2 ** 20);
-  return megabytes >= megabytesNeeded ? undefined
-    : `The disk that ${directory} is on has ${megabytes} MB left, and a start needs ${megabytesNeeded}`;
+  const freeBytes = bavail * bsize;
+  return freeBytes >= bytesNeeded ? undefined
+    : `The disk that ${directory} is on has ${bytesText(freeBytes)} left, and a start needs ${bytesText(bytesNeeded)}`;
 }
 
 /** Converts a file system error to a ClusterError with a plain message, and returns any other unchanged. */

@@ -2,6 +2,7 @@
 // with a timeout, and combines the responses. A process that does not respond is part of the result and not an error,
 // because the status exists to show what is broken. Responses are read field by field, so that a process of another
 // version cannot break the view.
+import { bytesText } from "@azimuth/foundation/bytes-text.ts";
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import { powerLossExit, type AgentReport } from "./agent-commands.ts";
 import type { FetchJson } from "./http.ts";
@@ -134,8 +135,8 @@ function isSilent({ state, problem }: ProcessView): boolean {
 function diskWarning({ member, body }: StatusResponse): readonly string[] {
   const disk = (body as { disk?: unknown } | undefined)?.disk;
   const space = stringAt(disk, "room") ?? "enough";
-  const freeMb = Math.floor((numberAt(disk, "freeBytes") ?? 0) / 2 ** 20);
-  return space === "enough" ? [] : [`The disk of ${member.name} is nearly full: ${freeMb} MB are left.`];
+  const free = bytesText(numberAt(disk, "freeBytes") ?? 0);
+  return space === "enough" ? [] : [`The disk of ${member.name} is nearly full: ${free} are left.`];
 }
 
 async function fetchStatus(fetchJson: FetchJson, member: Member, timeoutMs: number): Promise<StatusResponse> {

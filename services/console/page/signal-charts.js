@@ -5,7 +5,6 @@ import { bytesText, clockText, msText, niceAbove } from "./words.js";
 /** @typedef {import("../src/signals/panel-history.ts").PanelView} PanelView */
 /** @typedef {PanelView["series"][number]} Series */
 
-const gibibyte = 2 ** 30;
 const colourCount = 6;
 const spanMsMin = 60_000;
 
@@ -18,9 +17,7 @@ const units = {
   "per-second": { scale: 1, text: (value) => `${value.toLocaleString("en", { maximumSignificantDigits: 2 })}/s` },
   "seconds": { scale: 0.1, text: (value) => msText(value * 1000) },
   "ratio": { scale: 1, text: (value) => `${Math.round(value * 100)}%` },
-  "bytes": {
-    scale: gibibyte, text: (value) => (value < gibibyte ? bytesText(value) : `${(value / gibibyte).toFixed(1)} GiB`),
-  },
+  "bytes": { scale: 2 ** 30, text: bytesText },
 };
 
 /** @param {PanelView} panel @param {readonly number[]} times @param {number} [began] an incident's start */

@@ -7,11 +7,18 @@ export function ageText(ms) {
   return seconds < 7200 ? `${Math.round(seconds / 60)} min` : `${Math.round(seconds / 3600)} h`;
 }
 
-/** @param {number | null} bytes */
-export function bytesText(bytes) {
+const byteUnits = ["B", "KB", "MB", "GB", "TB"];
+
+/** Formats a size exactly as packages/foundation/src/bytes-text.ts does. */
+export function bytesText(/** @type {number | null} */ bytes) {
   if (bytes === null) return "–";
-  if (bytes < 1048576) return `${Math.ceil(bytes / 1024)} KiB`;
-  return `${(bytes / 1048576).toFixed(1)} MiB`;
+  let power = 0;
+  let value = Math.round(bytes);
+  while (value >= 1024 && power < byteUnits.length - 1) {
+    power += 1;
+    value = Math.round((10 * bytes) / 1024 ** power) / 10;
+  }
+  return `${value} ${byteUnits[power]}`;
 }
 
 /** Returns the count and the noun, in the plural unless the count is 1. */

@@ -2,6 +2,7 @@
 // compares again. It succeeds only when each partition's replicas have been found equal.
 import { randomUUID } from "node:crypto";
 import { setTimeout as wait } from "node:timers/promises";
+import { bytesText } from "@azimuth/foundation/bytes-text.ts";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import { listAt } from "@azimuth/operator/json-fields.ts";
 import { scrubGroupsMax } from "@azimuth/operator/scrub/request-scrub.ts";
@@ -152,8 +153,8 @@ function failureOf(progress: Progress): string | undefined {
 
 function summaryOf(all: readonly Progress[]): string {
   const sizes = all.flatMap(({ result }) => (result.outcome === "equal" ? [result.bytes] : []));
-  const megabytes = (sizes.reduce((sum, bytes) => sum + bytes, 0) / 2 ** 20).toFixed(1);
+  const compared = bytesText(sizes.reduce((sum, bytes) => sum + bytes, 0));
   const damaged = all.reduce((sum, progress) => sum + progress.damaged.length, 0);
-  return `${sizes.length} of ${all.length} partitions have equal replicas (${megabytes} MiB compared); ` +
+  return `${sizes.length} of ${all.length} partitions have equal replicas (${compared} compared); ` +
     `${damaged === 0 ? "no replica was" : damaged === 1 ? "1 replica was" : `${damaged} replicas were`} found damaged.`;
 }

@@ -1,5 +1,6 @@
 // Formats a ClusterStatus for a terminal: zones with their nodes, routers, tables, then partitions. Colour marks only
 // unhealthy states, and every state is also spelled out. Partition 0 is the control plane. Tokens are key hashes.
+import { bytesText } from "@azimuth/foundation/bytes-text.ts";
 import type {
   ClusterStatus, NodeState, NodeView, PartitionView, ProcessView,
 } from "@azimuth/operator/cluster-status.ts";
@@ -74,7 +75,7 @@ function nodeTable(nodes: readonly NodeView[], options: TableOptions): string {
   const rows = nodes.toSorted((left, right) => ((left.zone ?? "") < (right.zone ?? "") ? -1 : 1)).map((node) => [
     node.zone ?? "-", node.name, nodeText(node, options), stateAge(node, options), String(node.pid ?? "-"),
     node.state === "running" ? String(node.replicas) : "-", node.state === "running" ? String(node.leading) : "-",
-    bytesText(node.logBytes),
+    node.logBytes === null ? "-" : bytesText(node.logBytes),
   ]);
   return textTable(["ZONE", "NODE", "STATE", "FOR", "PID", "REPLICAS", "LEADS", "LOG"], rows);
 }
@@ -177,9 +178,4 @@ function age(since: number | null, now: number): string {
   if (seconds < 120) return `${seconds} s`;
   if (seconds < 7_200) return `${Math.round(seconds / 60)} min`;
   return `${Math.round(seconds / 3_600)} h`;
-}
-
-function bytesText(bytes: number | null): string {
-  if (bytes === null) return "-";
-  return bytes < 1_048_576 ? `${Math.ceil(bytes / 1024)} KiB` : `${(bytes / 1_048_576).toFixed(1)} MiB`;
 }

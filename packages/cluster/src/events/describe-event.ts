@@ -1,4 +1,5 @@
 // Puts an event and its cause into the sentence that the log, the console and the command line show.
+import { bytesText } from "@azimuth/foundation/bytes-text.ts";
 import { blockerReason } from "@azimuth/placement/blocker-reason.ts";
 import type { Degradation } from "@azimuth/replication/host-api.ts";
 import type { ClusterEvent, EventFacts, OfPartition, SplitCause } from "./cluster-event.ts";
@@ -75,7 +76,7 @@ function catchUpText(facts: Facts<"catch-up">): string {
 export function splitReason(split: SplitCause): string {
   switch (split.cause) {
     case "size":
-      return `it reached its size limit of ${sizeText(split.limitBytes)} (it held ${sizeText(split.bytes)})`;
+      return `it reached its size limit of ${bytesText(split.limitBytes)} (it held ${bytesText(split.bytes)})`;
     case "throughput":
       return `it ran for ${numberText(split.seconds)} s at ${numberText(Math.round(100 * split.load))}% of its ` +
         `throughput limit of ${numberText(split.limit.readUnits)} read or ${numberText(split.limit.writeUnits)} ` +
@@ -143,12 +144,6 @@ function nodeText({ node, zone, cause }: Facts<"node">): string {
 function partitionText({ partition, table }: OfPartition): string {
   if (partition === 0) return "the control plane";
   return table === null ? `partition ${partition}` : `partition ${partition} of ${table}`;
-}
-
-/** Uses the units of DynamoDB's quotas and of --partition-mb, which are powers of 1,024. */
-function sizeText(bytes: number): string {
-  if (bytes >= 2 ** 30) return `${numberText(bytes / 2 ** 30)} GB`;
-  return bytes >= 2 ** 20 ? `${numberText(bytes / 2 ** 20)} MB` : `${numberText(bytes / 2 ** 10)} KB`;
 }
 
 /** Avoids Intl, whose first use would stall the node's event loop. */

@@ -60,7 +60,7 @@ test("a node whose disk is nearly full is a problem, and one with enough space i
   const withDisk = (number: number, room: string) => ({ ...node(number), disk: { room, freeBytes: 30.5 * 2 ** 20 } });
   const replies = { ...whole, "http://n1:1/status": withDisk(1, "enough"), "http://n2:1/status": withDisk(2, "short") };
   const { problems } = await collectStatus(answering(replies), sources, 1);
-  assert.deepEqual(problems, ["The disk of node-2 is nearly full: 30 MB are left."]);
+  assert.deepEqual(problems, ["The disk of node-2 is nearly full: 30.5 MB are left."]);
 });
 
 test("a killed node makes its zone down and leaves the quorum", async () => {

@@ -19,7 +19,8 @@ import { makeFolders } from "@azimuth/foundation/real-folders.ts";
 import type RocksDB from "rocksdb-native";
 import { silentIterator, type Engine, type WriteOperation } from "./engine.ts";
 import { loadRocksDb } from "./rocksdb-binding.ts";
-import { createRocksDbReader, type NativeCalls } from "./rocksdb-reader.ts";
+import { asError, createNativeCalls, type NativeCalls } from "./rocksdb-calls.ts";
+import { createRocksDbReader } from "./rocksdb-reader.ts";
 
 /** Larger than the data written between two flushes that the log requests, so that each flush makes one file. */
 const defaultWriteBufferBytes = 32 * 1024 * 1024;
@@ -89,7 +90,7 @@ interface QueuedWrite {
 
 function createEngine(database: RocksDB, { clock, onFatal }: RocksDbEngineOptions): RocksDbEngine {
   const calls = createNativeCalls(onFatal);
-  const reader = createRocksDbReader(database, clock, calls);
+  const reader = createRocksDbReader(database, { clock, calls });
   const writer = createWriter(database, calls);
   const flush = createFlusher(database, calls);
   let closing = false;
@@ -121,7 +122,7 @@ function createEngine(database: RocksDB, { clock, onFatal }: RocksDbEngineOption
     snapshot() {
       assert(!closing, "the engine is closed");
       const session = database.snapshot();
-      const snapshotReader = createRocksDbReader(session, clock, calls);
+      const snapshotReader = createRocksDbReader(session, { clock, calls });
       let snapshotClosed = false;
       return {
         get(keys, done) {
@@ -164,54 +165,6 @@ function createEngine(database: RocksDB, { clock, onFatal }: RocksDbEngineOption
       calls.whenIdleOrFailed(() => void database.close().then(done, done));
     },
   };
-}
-
-/** Counts the native calls in flight and stops every callback after the first error. */
-function createNativeCalls(onFatal: (error: Error) => void): NativeCalls {
-  let inFlight = 0;
-  let failed = false;
-  let idleWaiter: (() => void) | undefined;
-  let failureWaiter: (() => void) | undefined;
-  const openIterators = new Set<() => void>();
-  const calls: NativeCalls = {
-    begin() {
-      inFlight++;
-    },
-    end() {
-      inFlight--;
-      if (inFlight === 0 && !failed) idleWaiter?.();
-    },
-    fail(error) {
-      if (failed) return;
-      failed = true;
-      failureWaiter?.();
-      onFatal(error);
-    },
-    hasFailed: () => failed,
-    run(promise, done) {
-      calls.begin();
-      const succeeded = (value: never): void => {
-        if (failed) return;
-        done(value);
-        calls.end();
-      };
-      promise.then(succeeded as (value: unknown) => void, (error: unknown) => calls.fail(asError(error)));
-    },
-    whenIdle(done) {
-      idleWaiter = done;
-      if (inFlight === 0 && !failed) done();
-    },
-    whenIdleOrFailed(done) {
-      failureWaiter = done;
-      if (failed) done();
-      else calls.whenIdle(done);
-    },
-    openIterators,
-    closeIterators() {
-      for (const close of [...openIterators]) close();
-    },
-  };
-  return calls;
 }
 
 /** Returns the write function. An idle writer starts immediately; writes made meanwhile form the next batch. */
@@ -279,8 +232,4 @@ function createFlusher(database: RocksDB, calls: NativeCalls): (done: () => void
     waiting.push(done);
     if (!running) start();
   };
-}
-
-function asError(error: unknown): Error {
-  return error instanceof Error ? error : new Error(String(error));
 }

@@ -21,6 +21,7 @@
 //   npm run bench -- --start [--against COMMIT]              the time from `npm start` to a first write, beside etcd
 //   npm run bench -- --regions [--seconds 10]                three regions beside one: memory, and the cost of a put
 //   npm run bench -- --repair 1024                           the time to rebuild so many MB, and the cost of scrubs
+//   npm run bench -- --full-size [--mb 1024] [--help]        a table of 10 GB: split, rebuild, backup, export and more
 //   npm run bench -- --suite [--rounds 6] [--only in-memory,dyn]   a test suite's costs: start, memory, a test, reset
 //   npm run bench -- --search                                a fault search as a multiple of its test suite
 //   npm run bench -- --service [--rounds 6] [--seconds 3]    a drill's load balancer beside HAProxy
@@ -114,6 +115,10 @@ const otherModes = [
   "record", "access", "encryption", "tls", "traces", "equal", "regions", "search", "suite", "soak", "repair",
   "service", "long-drill", "long-recording", "experiments", "agreement", "capacity-model", "node-costs", "scripts",
 ] as const;
+// This mode has its own options, and needs no load generator.
+if (process.argv.includes("--full-size")) {
+  process.exit(await (await import("./full-size/full-size.ts")).benchFullSize(process.argv.slice(2)));
+}
 const flags = readFlags();
 
 const seconds = numberOf("seconds", 2.5);

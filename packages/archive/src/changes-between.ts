@@ -1,6 +1,6 @@
 // Reads from a table's archive which items changed between two points in time, with their values before and after.
-// Several changes of one item are merged into one. The changes of one range of tokens (partition key hashes) are held
-// in memory.
+// Several changes of one item are merged into one. The changes are held in memory, so a range of tokens (partition key
+// hashes) with many is read in several passes.
 import { bytesName, toHex } from "@azimuth/foundation/bytes.ts";
 import { pointAt, timeOfDayAt, type ArchiveClock } from "@azimuth/model/archives/archive-time.ts";
 import { isPast } from "@azimuth/placement/boundary.ts";
@@ -8,7 +8,7 @@ import { tokenInRange, type TokenRange } from "@azimuth/placement/token.ts";
 import { decodeChanges } from "./archive-format.ts";
 import { listArchive } from "./archive-names.ts";
 import { readWhole, StoreProblem, type ObjectStore } from "./object-store.ts";
-import { openTableAt } from "./table-at.ts";
+import { copyOf, openTableAt, passesOver } from "./table-at.ts";
 
 export interface ItemChange {
   readonly key: Uint8Array;
@@ -20,7 +20,8 @@ export interface ItemChange {
 }
 
 /** Changes are ordered by the partition's epoch, which a split raises, then by log index. */
-interface LastChange extends Pick<ItemChange, "key" | "after" | "time"> {
+interface LastChange extends Pick<ItemChange, "key" | "time"> {
+  readonly value: Uint8Array | undefined;
   readonly epoch: number;
   readonly index: number;
 }
@@ -42,30 +43,35 @@ export async function changesBetween(
   const archive = await listArchive(store, table);
   if (archive.damage !== undefined) throw archive.damage;
   const objects = archive.changes.filter(({ settled }) => settled >= from);
+  const objectsOf = ({ first, last }: TokenRange): typeof objects =>
+    objects.filter(({ firstToken, lastToken }) => !isPast(firstToken, last) && !isPast(first, lastToken));
+  async function* readPass(range: TokenRange): AsyncGenerator<ItemChange> {
+    const last = new Map<string, LastChange>();
+    for (const { key: name, epoch } of objectsOf(range)) {
+      const object = await readWhole(store, name);
+      if (object === undefined) throw new StoreProblem("Unavailable", `the archive lacks ${name}`);
+      for (const change of decodeChanges(name, object)) {
+        const { key, time, index } = change;
+        if (time < from || time >= to || !tokenInRange(toHex(key), range.first, range.last)) continue;
+        const known = last.get(bytesName(key));
+        const ahead = known === undefined ? 1 : epoch - known.epoch || index - known.index;
+        if (ahead > 0) last.set(bytesName(key), { ...copyOf(change), time: timeOfDayAt(clock, time), epoch, index });
+      }
+    }
+    for await (const page of last.size === 0 ? [] : before.items(range)) {
+      for (const { key, value } of page) {
+        const change = last.get(bytesName(key));
+        if (change === undefined) continue;
+        last.delete(bytesName(key));
+        yield { key, before: value, after: change.value, time: change.time };
+      }
+    }
+    for (const { key, value, time } of last.values()) yield { key, before: undefined, after: value, time };
+  }
   return {
     ranges: after.ranges,
     async* changes(range) {
-      const last = new Map<string, LastChange>();
-      for (const { key: name, epoch, firstToken, lastToken } of objects) {
-        if (isPast(firstToken, range.last) || isPast(range.first, lastToken)) continue;
-        const object = await readWhole(store, name);
-        if (object === undefined) throw new StoreProblem("Unavailable", `the archive lacks ${name}`);
-        for (const { key, value, time, index } of decodeChanges(name, object)) {
-          if (time < from || time >= to || !tokenInRange(toHex(key), range.first, range.last)) continue;
-          const known = last.get(bytesName(key));
-          const ahead = known === undefined ? 1 : epoch - known.epoch || index - known.index;
-          if (ahead > 0) last.set(bytesName(key), { key, after: value, time: timeOfDayAt(clock, time), epoch, index });
-        }
-      }
-      for await (const page of last.size === 0 ? [] : before.items(range)) {
-        for (const { key, value } of page) {
-          const change = last.get(bytesName(key));
-          if (change === undefined) continue;
-          last.delete(bytesName(key));
-          yield { key, before: value, after: change.after, time: change.time };
-        }
-      }
-      for (const { key, after: value, time } of last.values()) yield { key, before: undefined, after: value, time };
+      for (const pass of passesOver(range, objectsOf(range))) yield* readPass(pass);
     },
   };
 }

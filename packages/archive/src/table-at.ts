@@ -6,14 +6,16 @@ import { bytesName, toHex } from "@azimuth/foundation/bytes.ts";
 import type { ArchivePoint } from "@azimuth/model/archives/archive-time.ts";
 import { endsBefore, isPast, tokenOfBoundary } from "@azimuth/placement/boundary.ts";
 import { splitTokenRange, tokenInRange, tokenToNumber, type TokenRange } from "@azimuth/placement/token.ts";
-import { decodeChanges, decodeItems, type ArchivedItem } from "./archive-format.ts";
+import { decodeChanges, decodeItems, type ArchivedChange, type ArchivedItem } from "./archive-format.ts";
 import { listArchive } from "./archive-names.ts";
 import { ArchiveDamage, readWhole, type ObjectStore } from "./object-store.ts";
 import { planTableAt, type RangeAt } from "./plan-table-at.ts";
 
 /** The bytes of changes read in one pass, measured as stored in the objects. */
 const changesBytesMax = 64 << 20;
+/** A page ends when it reaches either limit. */
 const itemsPerPage = 1000;
+const bytesPerPage = 1 << 20;
 const tokenBytes = 8;
 
 export interface TableAt {
@@ -62,17 +64,19 @@ function rejectUndated(ranges: readonly RangeAt[], { time, undatedAfter }: Requi
 async function* readRange(
   store: ObjectStore, range: RangeAt, tokens: TokenRange, time: number, after: Uint8Array | undefined,
 ): AsyncGenerator<readonly ArchivedItem[]> {
-  const bytes = range.changes.reduce((sum, each) => sum + each.bytes, 0);
   const resumed = after === undefined ? tokens : { ...tokens, first: max(tokens.first, tokenOf(after)) };
   if (isPast(resumed.first, resumed.last)) return;
-  for (const passTokens of passesOver(resumed, Math.ceil(bytes / changesBytesMax) || 1)) {
+  for (const passTokens of passesOver(resumed, range.changes)) {
     const changed = await changesIn(store, range, passTokens, time);
     yield* merge(snapshotItemsIn(store, range, passTokens), changed, after);
   }
 }
 
-/** Divides a range between tokens, into `count` parts if it has that many. */
-function passesOver({ first, last }: TokenRange, count: number): readonly TokenRange[] {
+/** Divides a range between tokens, so that each part's share of these objects of changes fits in memory. */
+export function passesOver(
+  { first, last }: TokenRange, changes: readonly { readonly bytes: number }[],
+): readonly TokenRange[] {
+  const count = Math.ceil(changes.reduce((sum, { bytes }) => sum + bytes, 0) / changesBytesMax) || 1;
   const parts = Math.min(count, Number(tokenToNumber(last) - tokenToNumber(first)) + 1);
   return splitTokenRange(tokenOfBoundary(first), tokenOfBoundary(last), parts).map((part, place) =>
     ({ first: place === 0 ? first : part.first, last: place === parts - 1 ? last : part.last }));
@@ -98,10 +102,15 @@ async function changesIn(
       const keyName = bytesName(change.key);
       const known = latest.get(keyName);
       const ahead = known === undefined ? 1 : epoch - known.epoch || change.index - known.index;
-      if (ahead > 0) latest.set(keyName, { epoch, index: change.index, key: change.key, value: change.value });
+      if (ahead > 0) latest.set(keyName, { epoch, index: change.index, ...copyOf(change) });
     }
   }
   return latest;
+}
+
+/** Copies a change out of its object, all of which a view would keep in memory. */
+export function copyOf({ key, value }: ArchivedChange): Pick<ArchivedChange, "key" | "value"> {
+  return { key: Buffer.from(key), value: value && Buffer.from(value) };
 }
 
 /** Yields the snapshot's items in this token range. A snapshot is stored as several objects, its `pieces`. */
@@ -125,27 +134,29 @@ async function* merge(
   const names = [...changed.keys()].sort();
   let position = 0;
   let page: ArchivedItem[] = [];
-  const add = (name: string, key: Uint8Array, value: Uint8Array | undefined): void => {
-    if (value !== undefined && (after === undefined || name > afterName)) page.push({ key, value });
-  };
-  const addChangesBefore = (limit: string | undefined): void => {
+  let pageBytes = 0;
+  function* add(name: string, { key, value }: Pick<Version, "key" | "value">): Generator<readonly ArchivedItem[]> {
+    if (value === undefined || (after !== undefined && name <= afterName)) return;
+    page.push({ key, value });
+    pageBytes += value.length;
+    if (page.length < itemsPerPage && pageBytes < bytesPerPage) return;
+    yield page;
+    [page, pageBytes] = [[], 0];
+  }
+  function* addChangesBefore(limit: string | undefined): Generator<readonly ArchivedItem[]> {
     for (; position < names.length; position++) {
       const name = names[position] as string;
       if (limit !== undefined && name >= limit) return;
-      const { key, value } = changed.get(name) as Version;
-      add(name, key, value);
-    }
-  };
-  for await (const { key, value } of archived) {
-    const name = bytesName(key);
-    addChangesBefore(name);
-    if (!changed.has(name)) add(name, key, value);
-    if (page.length >= itemsPerPage) {
-      yield page;
-      page = [];
+      yield* add(name, changed.get(name) as Version);
     }
   }
-  addChangesBefore(undefined);
+  for await (const item of archived) {
+    const name = bytesName(item.key);
+    // Unlike `yield*`, these loops cost no promise while the page has room.
+    for (const full of addChangesBefore(name)) yield full;
+    if (!changed.has(name)) for (const full of add(name, item)) yield full;
+  }
+  yield* addChangesBefore(undefined);
   if (page.length > 0) yield page;
 }
 

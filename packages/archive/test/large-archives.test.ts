@@ -1,0 +1,54 @@
+// Tests that the readers of an archive hold only a bounded part of a table of large items.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { toHex } from "@azimuth/foundation/bytes.ts";
+import { firstToken, lastToken } from "@azimuth/placement/token.ts";
+import { encodeChanges, encodeItems } from "../src/archive-format.ts";
+import { changesKey, itemsKey, wholeItemsKey } from "../src/archive-names.ts";
+import { changesBetween } from "../src/changes-between.ts";
+import { createMemoryObjectStore } from "../src/memory-object-store.ts";
+import type { ObjectStore } from "../src/object-store.ts";
+import { openTableAt } from "../src/table-at.ts";
+
+const range = { partition: 1, epoch: 1, firstToken, lastToken };
+const everything = { first: firstToken, last: lastToken };
+const value = Buffer.alloc(300_000);
+const itemsOf = (count: number) => Array.from({ length: count }, (_, number) => ({ key: Buffer.alloc(9, number), value }));
+
+/** Returns an archive with a snapshot at time 1, and changes at time 5. */
+async function archiveOf({ items, changes }: { items: number; changes: number }): Promise<ObjectStore> {
+  const store = createMemoryObjectStore();
+  const snapshot = { ...range, index: 1, time: 1 };
+  await store.put(itemsKey("t", snapshot, 0, firstToken), encodeItems(itemsOf(items)));
+  await store.put(wholeItemsKey("t", snapshot, 1), new Uint8Array(0));
+  await store.put(changesKey("t", { ...range, after: 1, through: 2, settled: 4 }), encodeChanges([]));
+  await store.put(changesKey("t", { ...range, after: 2, through: 1000, settled: 10 }),
+    encodeChanges(itemsOf(changes).map((item, number) => ({ ...item, index: number + 3, time: 5 }))));
+  return store;
+}
+
+test("pages of large items are small, whether they come from the snapshot or from changes", async () => {
+  for (const sizes of [{ items: 20, changes: 0 }, { items: 1, changes: 20 }]) {
+    const table = await openTableAt(await archiveOf(sizes), "t", 9);
+    assert.deepEqual(await Array.fromAsync(table.items(everything), (page) => page.length), [4, 4, 4, 4, 4]);
+  }
+});
+
+test("a change that is kept does not keep its whole object in memory", async () => {
+  const table = await openTableAt(await archiveOf({ items: 1, changes: 20 }), "t", 9);
+  const items = (await Array.fromAsync(table.items(everything))).flat();
+  assert.equal(Math.max(...items.flatMap((item) => [item.key.buffer.byteLength, item.value.buffer.byteLength])), value.length);
+});
+
+test("an incremental export reads many changes in passes, and has each once", async () => {
+  const store = await archiveOf({ items: 3, changes: 250 });
+  const found: string[] = [];
+  let foundAtLastRead = 0;
+  const { changes } = await changesBetween({ ...store, get(key) {
+    foundAtLastRead = found.length;
+    return store.get(key);
+  } }, "t", { from: 3, to: 9 });
+  for await (const { key, before } of changes(everything)) found.push(`${toHex(key)} ${before !== undefined}`);
+  assert.deepEqual(found, itemsOf(250).map(({ key }, number) => `${toHex(key)} ${number < 3}`));
+  assert.equal(foundAtLastRead, 128);
+});

@@ -60,8 +60,9 @@ export const sealedMsMax = 1000;
 export const sealTimeoutPauseMs = 10_000;
 /** Queued changes above which a split does not start holding writes back. A backfill stays below this. */
 export const queuedChangesForSplitMax = 4_000;
-/** Items that a sweep (index backfill or TTL) has in flight at a time. */
+/** Items, and bytes of them, that a sweep (index backfill or TTL) has in flight at a time. */
 export const sweepItemsMax = 256;
+export const sweepChunkBytes = 2 << 20;
 
 /** Recorded changes are archived (copied to the object store for backups) when they reach this size or this age. */
 export const recordedBytesMax = 4 << 20;

@@ -6,7 +6,7 @@ import type { Outcome } from "@azimuth/operations/operation.ts";
 import type { KeyValue } from "@azimuth/storage/engine.ts";
 import { partitionRange } from "@azimuth/storage/keys/item-key.ts";
 import type { PartitionDeps } from "./deps.ts";
-import { queuedChangesForSweepMax, queueRetryPauseMs, rangeChunkBytes, sweepItemsMax } from "./limits.ts";
+import { queuedChangesForSweepMax, queueRetryPauseMs, sweepChunkBytes, sweepItemsMax } from "./limits.ts";
 import type { ReplicaState } from "./replica-state.ts";
 import type { WritePath } from "./writes/write-path.ts";
 import type { WriteTask } from "./writes/write-task.ts";
@@ -27,6 +27,8 @@ export function sweepItems(deps: PartitionDeps, state: ReplicaState, writes: Wri
   const term = state.readyTerm;
   const range = sweep.range ?? partitionRange(tableId, firstToken, lastToken);
   const isOver = (): boolean => state.readyTerm !== term || state.descriptor.epoch !== epoch;
+  // Without this estimate, each new iterator would read many more large items than its chunk takes.
+  let pairBytes = 0;
 
   const next = (start: Uint8Array): void => {
     if (isOver()) return sweep.done(false);
@@ -34,14 +36,15 @@ export function sweepItems(deps: PartitionDeps, state: ReplicaState, writes: Wri
       deps.clock.after(queueRetryPauseMs, () => next(start));
       return;
     }
-    const iterator = deps.engine.iterate({ start, end: range.end });
-    iterator.next(rangeChunkBytes, (pairs) => {
+    const iterator = deps.engine.iterate({ start, end: range.end, pairBytes });
+    iterator.next(sweepChunkBytes, (pairs) => {
       const chunk = pairs.slice(0, sweepItemsMax).map(({ key, value }) =>
         ({ key: Uint8Array.from(key), value: Uint8Array.from(value) }));
       iterator.close();
       // After a range change, the items read may belong to another partition.
       if (isOver()) return sweep.done(false);
       if (chunk.length === 0) return sweep.done(true);
+      pairBytes = chunk.reduce((sum, { key, value }) => sum + key.length + value.length, 0) / chunk.length;
       run(chunk);
     });
   };

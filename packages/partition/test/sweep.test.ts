@@ -53,3 +53,15 @@ test("only the leader looks for what has expired", () => {
   bench.settle();
   assert.equal(bench.reads.ranges, before);
 });
+
+test("a sweep tells the engine the size of the items that it has seen, so that no surplus is read", (context) => {
+  const bench = new PartitionBench({ table });
+  bench.send("PutItem", { Item: { id: { S: "a" }, body: { S: "x".repeat(200_000) } } });
+  bench.settle();
+  bench.apply();
+  const iterate = context.mock.method(bench.deps.engine, "iterate");
+  const state = { descriptor: { ...bench.partition.descriptor, firstToken, lastToken }, readyTerm: 2, statistics: { queued: 0 } };
+  sweepItems(bench.deps, state as unknown as ReplicaState, {} as WritePath, { taskOf: () => undefined, done() {} });
+  bench.settle();
+  assert.deepEqual(iterate.mock.calls.map(({ arguments: [options] }) => Math.round(options.pairBytes! / 1000)), [0, 200]);
+});

@@ -10,6 +10,8 @@ import type { TableDefinition } from "@azimuth/model/table.ts";
 import { ImportSource } from "@azimuth/aws-services/transfers/import-source.ts";
 import { parseCommandLine } from "../src/command-line.ts";
 import { importTable } from "../src/transfer/import-table.ts";
+import { importProgress } from "../src/transfer/progress.ts";
+import { SeenKeys } from "../src/transfer/seen-keys.ts";
 import { RequestError, type TableClient } from "../src/transfer/table-client.ts";
 import type { ImportCommand } from "../src/transfer/transfer-input.ts";
 
@@ -168,4 +170,63 @@ test("an empty file is rejected in every format, and creates no table", async ()
 test("quoted cells keep their spaces, and are still numbers in a column of numbers", async () => {
   assert.deepEqual(await imported("sheet.csv", 'id,n\n"a "," 1"\n a ,2\n', "--key", "id"),
     [{ id: { S: "a " }, n: { N: "1" } }, { id: { S: "a" }, n: { N: "2" } }]);
+});
+
+const manyRows = `Id,Note\n,invalid\n${Array.from({ length: 2000 }, (_, number) => `${number},x\n`).join("")}`;
+
+/** Returns a service whose third batch calls `disturb`. A result of that replaces the batch's execution. */
+function disturbed(disturb: (writes: Writes) => object | undefined): FakeService {
+  const service = new FakeService();
+  const call = service.call.bind(service);
+  let batches = 0;
+  service.call = async (operation, input) =>
+    (operation === "BatchWriteItem" && ++batches === 3 ? disturb(input as Writes) : undefined) ?? call(operation, input);
+  return service;
+}
+
+function pressCtrlC(): undefined {
+  process.listeners("SIGINT").at(-1)!("SIGINT");
+}
+
+test("after Ctrl-C the count is true, and the advised --skip writes exactly the other rows", async () => {
+  const service = disturbed(pressCtrlC);
+  assert.match(await importSheet(service, manyRows, "--key", "Id"), /^Stopped: 75 items .* 1 row skipped.* with --skip 76\.$/);
+  assert.equal(service.items.length, 75);
+  assert.equal(await importSheet(service, manyRows, "--key", "Id", "--skip", "76"), "1,925 items imported into Orders.");
+  assert.deepEqual(service.items, Array.from({ length: 2000 }, (_, number) => ({ Id: { S: String(number) }, Note: { S: "x" } })));
+});
+
+test("after a failure, --skip continues at the first batch that is unconfirmed", async () => {
+  const service = disturbed(() => assert.fail("No quorum"));
+  await assert.rejects(importSheet(service, manyRows, "--key", "Id"), /50 items .* it failed: No quorum\..* with --skip 51\.$/);
+});
+
+test("Ctrl-C ends the retries of unprocessed items, and they are not counted", async () => {
+  const service = disturbed(({ RequestItems }) => pressCtrlC() ?? { UnprocessedItems: RequestItems });
+  await assert.rejects(importSheet(service, manyRows, "--key", "Id"), /50 items .* stopped with writes unconfirmed.* --skip 51\.$/);
+});
+
+test("an import whose last row was read before Ctrl-C is complete", async () => {
+  const rows = `Id,Note\n${Array.from({ length: 60 }, (_, number) => `${number},x\n`).join("")}`;
+  assert.equal(await importSheet(disturbed(pressCtrlC), rows, "--key", "Id"), "60 items imported into Orders.");
+});
+
+test("--skip must be a number of rows that the file has", async () => {
+  const service = new FakeService();
+  assert.deepEqual(parseCommandLine(["import", "a.csv", "Orders", "--skip", "1,000"]).kind, "usage-error");
+  await assert.rejects(importSheet(service, "Id\na\n", "--key", "Id", "--skip", "2"), /1 row, fewer than --skip\. Nothing was/);
+  assert.equal(service.table, undefined);
+});
+
+test("the time left is estimated from the part of the file that this run has read", () => {
+  assert.equal(importProgress({ items: 900_000, ms: 180_000, from: 0.5, to: 0.75 }),
+    "900,000 items imported, 75% of the file, 5,000 per second, 3 min left");
+  assert.equal(importProgress({ items: 25, ms: 9000, from: 0.5, to: 0.5 }), "25 items imported, 50% of the file");
+});
+
+test("with millions of keys, the count of repetitions is marked as a lower bound", () => {
+  const seen = new SeenKeys();
+  for (let number = 0; number < 1_500_000; number++) seen.see(String(number), "");
+  seen.see("7", "the last row");
+  assert.deepEqual([seen.repeated, seen.firstRepeated, seen.isExact], [1, "the last row", false]);
 });

@@ -41,7 +41,7 @@ export const exportTable = defineCommand({
 export const importTable = defineCommand({
   name: "import",
   summary: "Load the items of a file into a table",
-  details: "It exits with 1 if any item was skipped. See docs/guides/import-export.md.",
+  details: "It exits with 1 if it is interrupted or a row is invalid. See docs/guides/import-export.md.",
   arguments: [
     { name: "FILE", description: "A file, or the folder of a DynamoDB export; - is standard input" },
     { name: "TABLE", description: "The table to write" },
@@ -52,6 +52,7 @@ export const importTable = defineCommand({
     "all-text": { description: "Read every CSV column without a declared type as a string" },
     encoding: { value: "NAME", description: "The character encoding, such as windows-1252" },
     "from-table": { value: "NAME", description: "The table to read from a file that contains several" },
+    skip: { value: "ROWS", description: "Continue an interrupted import after this many rows" },
     ...fileFlags,
   },
   examples: [
@@ -60,10 +61,12 @@ export const importTable = defineCommand({
   ],
   parse({ flags, args: [file = "", table = ""] }): ImportCommand {
     const fromTable = flags["from-table"];
+    if (!/^\d{1,15}$/.test(flags.skip ?? "0")) throw new UsageError(`--skip is a number of rows, not ${flags.skip}`);
     return {
       kind: "import-table", table, file, ...parseFileOptions(flags), key: parseKey(flags.key),
       types: parseTypes(flags.types), allText: flags["all-text"] === true, encoding: flags.encoding,
       ...(fromTable === undefined ? {} : { fromTable }),
+      ...(flags.skip === undefined ? {} : { skip: Number(flags.skip) }),
     };
   },
   run: runTransfer,

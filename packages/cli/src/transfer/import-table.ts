@@ -1,6 +1,6 @@
 // Runs `azimuth import`: reads the items of a file and writes them to a table. A problem with the file as a whole is
 // reported before anything is written. An invalid row is skipped, counted, and written with the reason to an error file
-// next to the input.
+// next to the input. An import that ends early names the --skip with which it continues without missing a row.
 import { createWriteStream, type WriteStream } from "node:fs";
 import { resolve } from "node:path";
 import { base64, itemToJson } from "@azimuth/model/attribute-json.ts";
@@ -14,7 +14,7 @@ import type { ReadRow } from "@azimuth/transfer/read-row.ts";
 import { CommandError } from "../command-error.ts";
 import { Source } from "./import-source.ts";
 import { openInput, type InputFile } from "./input-file.ts";
-import { counted, Progress, type ProgressOutput } from "./progress.ts";
+import { counted, importProgress, Progress, type ProgressOutput } from "./progress.ts";
 import { SeenKeys } from "./seen-keys.ts";
 import type { TableClient } from "./table-client.ts";
 import { keyOfTable, createTable, checkSameKey } from "./table-key.ts";
@@ -31,7 +31,7 @@ export interface Outcome {
 export async function importTable(
   client: TableClient, command: ImportCommand, folder: string, output?: ProgressOutput,
 ): Promise<Outcome> {
-  const { table, encoding } = command;
+  const { table, encoding, skip = 0 } = command;
   if (encoding !== undefined && !isEncoding(encoding)) {
     throw new CommandError(`There is no encoding ${encoding}; windows-1252 is an example of one.`);
   }
@@ -52,7 +52,7 @@ export async function importTable(
     }
     const rows = await source.rows({ key, indexKeys: found?.attributes ?? [] }, progress);
     const errorsPath = `${path === "-" ? resolve(folder, "stdin") : path}.errors.jsonl`;
-    return await writeRows(rows, { client, table, key, isNew: found === undefined, input, progress, errorsPath });
+    return await writeRows(rows, { client, table, key, isNew: found === undefined, input, progress, errorsPath, skip });
   } catch (error) {
     if (!(error instanceof FileProblem)) throw error;
     throw new CommandError(`${command.file}: ${error.message}. Nothing was imported.`);
@@ -71,53 +71,67 @@ interface Target {
   readonly input: InputFile;
   readonly progress: Progress;
   readonly errorsPath: string;
+  readonly skip: number;
 }
 
 async function writeRows(rows: AsyncIterable<ReadRow>, target: Target): Promise<Outcome> {
-  const { client, table, key, input, progress } = target;
-  const errors = new ErrorFile(target.errorsPath);
-  const writer = new BatchWriter(client, table, ({ place, item }, problem) =>
-    errors.add({ place, problem, source: item }));
+  const { client, table, key, input, progress, skip } = target;
+  const errors = new ErrorFile(target.errorsPath, skip > 0 ? "a" : "w");
+  const writer = new BatchWriter(client, table, {
+    rejected: ({ place, item }, problem) => errors.add({ place, problem, source: item }),
+    isStopped: () => progress.isStopped,
+  });
   const seen = new SeenKeys();
   let exists = !target.isNew;
+  let [handled, isStopped] = [0, false];
+  let start = { at: 0, share: 0 };
+  const progressText = (): string => (handled < skip ? `${counted(handled, "row")} passed over`
+    : importProgress({ items: writer.written, ms: performance.now() - start.at, from: start.share, to: input.share }));
+  const write = async (row: ReadRow): Promise<void> => {
+    const checked = "problem" in row ? row : checkItem(row, key, handled);
+    if ("problem" in checked) return errors.add(checked);
+    if (!exists) await createTable(client, table, key);
+    exists = true;
+    seen.see(checked.key, checked.place);
+    await writer.put(checked, checked.bytes);
+  };
   try {
     for await (const row of rows) {
-      if (progress.isStopped) break;
-      const percent = Math.floor(input.share * 100);
-      progress.show(() => `${counted(writer.written, "item")} imported, ${percent}% of the file`);
-      const checked = "problem" in row ? row : checkItem(row, key);
-      if ("problem" in checked) {
-        errors.add(checked);
-        continue;
-      }
-      if (!exists) await createTable(client, table, key);
-      exists = true;
-      seen.see(checked.key, checked.place);
-      await writer.put(checked, checked.bytes);
+      isStopped = progress.isStopped;
+      if (isStopped) break;
+      if (handled === skip) start = { at: performance.now(), share: input.share };
+      progress.show(progressText);
+      if (handled >= skip) await write(row);
+      handled++;
     }
     await writer.end();
-    if (!exists && !progress.isStopped && errors.count === 0) await createTable(client, table, key);
+    if (!exists && !isStopped && errors.count === 0 && handled >= skip) await createTable(client, table, key);
   } catch (error) {
+    const done = Math.max(skip, Math.min(handled, await writer.abandon()));
+    const ending = progress.isStopped ? "it was stopped with writes unconfirmed" : "it failed";
+    throw new CommandError(`${counted(writer.written, "item")} imported into ${table}, then ${ending}: ` +
+      `${(error as Error).message.replace(/[.?]?$/, (mark) => mark || ".")}${errors.summary} ${adviceAfter(done)}`);
+  } finally {
     await errors.end();
-    const { message } = error as Error;
-    throw new CommandError(`${counted(writer.written, "item")} imported into ${table}, then it failed: ` +
-      `${message.replace(/\.$/, "")}. It is safe to import the file again for the rest.`);
   }
-  await errors.end();
-  return outcomeOf({ written: writer.written, seen, errors, table, isStopped: progress.isStopped });
+  if (!isStopped && handled < skip) throw new FileProblem(`It has ${counted(handled, "row")}, fewer than --skip`);
+  const summary = `${counted(writer.written, "item")} imported into ${table}${repeatsText(seen)}.${errors.summary}`;
+  if (!isStopped) return { summary, isComplete: errors.count === 0 };
+  return { summary: `Stopped: ${summary} ${adviceAfter(Math.max(skip, handled))}`, isComplete: false };
 }
 
 type BadRow = Extract<ReadRow, { problem: string }>;
 
 function checkItem(
-  { place, item }: Extract<ReadRow, { item: Item }>, key: KeySchema,
+  { place, item }: Extract<ReadRow, { item: Item }>, key: KeySchema, number: number,
 ): BadRow | (Row & { readonly bytes: number }) {
   const json = itemToJson(item);
   try {
     const { partition, sort } = keyOfJsonItem(key, json);
     const bytes = itemSize(item);
     if (bytes > itemSizeMax) throw new FileProblem(`The item has ${bytes} bytes, more than ${itemSizeMax}`);
-    return { place, item: json, bytes, key: [partition, sort].map((value) => keyText(value?.value ?? "")).join("\0") };
+    const text = [partition, sort].map((value) => keyText(value?.value ?? "")).join("\0");
+    return { number, place, item: json, bytes, key: text };
   } catch (error) {
     return { place, problem: (error as Error).message, source: json };
   }
@@ -127,37 +141,39 @@ function keyText(value: string | Uint8Array): string {
   return typeof value === "string" ? value : base64(value);
 }
 
-function outcomeOf({ written, seen, errors, table, isStopped }: {
-  readonly written: number; readonly seen: SeenKeys; readonly errors: ErrorFile; readonly table: string;
-  readonly isStopped: boolean;
-}): Outcome {
-  const { repeated, firstRepeated } = seen;
-  const parts = [
-    `${isStopped ? "Stopped: " : ""}${counted(written, "item")} imported into ${table}`,
-    ...(repeated > 0 ? [`; ${repeated.toLocaleString("en")} of them replaced an earlier one with the same key, ` +
-      `the first on ${firstRepeated}`] : []),
-    ".",
-    ...(errors.first === undefined ? [] : [` ${counted(errors.count, "row")} skipped, the first is ${errors.first}. ` +
-      `All are in ${errors.path}.`]),
-  ];
-  return { summary: parts.join(""), isComplete: !isStopped && errors.count === 0 };
+/** `rows` is the number of rows at the start of the file that are all written or reported as invalid. */
+function adviceAfter(rows: number): string {
+  return `To import the rest, repeat the command${rows === 0 ? "" : ` with --skip ${rows}`}.`;
+}
+
+function repeatsText({ repeated, firstRepeated, isExact }: SeenKeys): string {
+  return repeated === 0 ? "" : `; ${isExact ? "" : "at least "}${repeated.toLocaleString("en")} of them replaced an ` +
+    `earlier one with the same key, the first on ${firstRepeated}`;
 }
 
 /** The file of skipped rows, which is created with the first of them. */
 class ErrorFile {
   readonly path: string;
+  readonly #flags: string;
   count = 0;
   first: string | undefined;
   #stream: WriteStream | undefined;
 
-  constructor(path: string) {
+  constructor(path: string, flags: "a" | "w") {
     this.path = path;
+    this.#flags = flags;
+  }
+
+  /** The sentences about the skipped rows, after a space; empty if there are none. */
+  get summary(): string {
+    return this.first === undefined ? ""
+      : ` ${counted(this.count, "row")} skipped, the first is ${this.first}. All are in ${this.path}.`;
   }
 
   add({ place, problem, source }: BadRow): void {
     this.count++;
     this.first ??= `${place}: ${problem.replace(/\.$/, "")}`;
-    this.#stream ??= createWriteStream(this.path);
+    this.#stream ??= createWriteStream(this.path, { flags: this.#flags });
     this.#stream.write(`${JSON.stringify({ place, problem, source })}\n`);
   }
 

@@ -36,7 +36,9 @@ export async function openInput(path: string): Promise<InputFile> {
   const copy = join(folder, "input");
   try {
     await pipeline(process.stdin, createWriteStream(copy));
-    return { ...inputFile(copy, "Standard input"), close: () => rmSync(folder, { recursive: true, force: true }) };
+    const close = (): void => rmSync(folder, { recursive: true, force: true });
+    // A spread would copy the first value of the getter `share`.
+    return Object.assign(inputFile(copy, "Standard input"), { close });
   } catch (error) {
     rmSync(folder, { recursive: true, force: true });
     throw error;

@@ -4,6 +4,8 @@ import { onInterrupt } from "../terminal/on-interrupt.ts";
 
 const terminalMs = 200;
 const plainMs = 10_000;
+/** The time after which the rate is steady enough to show. */
+const estimateAfterMs = 3000;
 
 export interface ProgressOutput {
   readonly isTTY: boolean;
@@ -46,6 +48,17 @@ export class Progress {
     this.#hasLine = false;
     this.#removeHandlers();
   }
+}
+
+/** Describes an import that has written `items` in `ms`, while it read from one share of its file to another. */
+export function importProgress(
+  { items, ms, from, to }: Readonly<Record<"items" | "ms" | "from" | "to", number>>,
+): string {
+  const done = `${counted(items, "item")} imported, ${Math.floor(to * 100)}% of the file`;
+  if (ms < estimateAfterMs || to <= from || to >= 1) return done;
+  const seconds = Math.ceil(ms / 1000 * (1 - to) / (to - from));
+  const left = seconds < 120 ? `${seconds} s` : `${Math.round(seconds / 60)} min`;
+  return `${done}, ${Math.round(items / ms * 1000).toLocaleString("en")} per second, ${left} left`;
 }
 
 export function counted(count: number, thing: string): string {

@@ -1,5 +1,5 @@
 // Counts the rows of an import that repeat the key of an earlier row, and so replace it. It keeps a 53-bit hash of each
-// key in a hash table of fixed size, so memory is constant, and it stops counting when the table is full.
+// key in a hash table of fixed size, so memory is constant. A full table finds only the keys that it has.
 const slots = 2 ** 21;
 const keysMax = slots * 0.7;
 
@@ -7,16 +7,19 @@ export class SeenKeys {
   readonly #hashes = new Float64Array(slots);
   #count = 0;
   repeated = 0;
+  /** Whether every key was kept. Otherwise `repeated` is a lower bound. */
+  isExact = true;
   /** The position of the first row that repeated a key. */
   firstRepeated: string | undefined;
 
   /** Adds a key. `place` is the position of its row in the file, for messages. */
   see(key: string, place: string): void {
-    if (this.#count >= keysMax) return;
     const hash = hashOf(key);
     let slot = hash % slots;
     while (this.#hashes[slot] !== 0 && this.#hashes[slot] !== hash) slot = (slot + 1) % slots;
     if (this.#hashes[slot] === 0) {
+      this.isExact = this.#count < keysMax;
+      if (!this.isExact) return;
       this.#hashes[slot] = hash;
       this.#count++;
     } else {

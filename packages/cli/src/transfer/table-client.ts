@@ -46,13 +46,13 @@ export class TableClient {
   }
 
   /** Throws a RequestError, or a CommandError when there is no response for too long. */
-  async call<Reply>(operation: string, input: object): Promise<Reply> {
+  async call<Reply>(operation: string, input: object, isStopped = this.#isStopped): Promise<Reply> {
     const began = performance.now();
     for (let attempt = 0; ; attempt++) {
       const failure = await this.#attempt<Reply>(operation, input);
       if (typeof failure !== "string") return failure.reply;
       const waitedMs = performance.now() - began;
-      if (waitedMs > retryTimeoutMs || this.#isStopped()) {
+      if (waitedMs > retryTimeoutMs || isStopped()) {
         const what = `${this.#service.endpoint} did not execute ${operation}`;
         const time = attempt === 0 ? "" : ` for ${Math.round(waitedMs / 1000)} s`;
         throw new CommandError(`${what}${time}: ${withFullStop(failure)}`);

@@ -30,4 +30,6 @@ export interface ImportCommand extends Omit<ExportCommand, "kind"> {
   readonly encoding: string | undefined;
   /** The table to read from a request file or a NoSQL Workbench model. */
   readonly fromTable?: string;
+  /** The number of rows at the start of the file that an earlier import has handled. */
+  readonly skip?: number;
 }

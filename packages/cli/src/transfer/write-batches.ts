@@ -5,11 +5,20 @@ import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import { pause, RequestError, type TableClient } from "./table-client.ts";
 
 export interface Row {
+  /** The number of rows before it in the file. */
+  readonly number: number;
   /** The row's position in the file, for messages. */
   readonly place: string;
   readonly item: JsonObject;
   /** The primary key as a string, for comparison. */
   readonly key: string;
+}
+
+export interface WriterHooks {
+  /** Receives each row that the cluster rejects. */
+  rejected(row: Row, problem: string): void;
+  /** Returns true once nothing should be retried any more. */
+  readonly isStopped: () => boolean;
 }
 
 interface Unprocessed {
@@ -23,24 +32,25 @@ interface PutRequest {
 /** BatchWriteItem allows 25 items and 16 MB. The lower byte limit here allows for the JSON encoding. */
 const batchItemsMax = 25;
 const batchBytesMax = 4 * 1024 * 1024;
-const concurrentBatchesMax = 6;
+const concurrentBatchesMax = 16;
 
 export class BatchWriter {
   readonly #client: TableClient;
   readonly #table: string;
-  readonly #onRejected: (row: Row, problem: string) => void;
+  readonly #hooks: WriterHooks;
   #batch: Row[] = [];
   #batchBytes = 0;
   readonly #keys = new Set<string>();
   readonly #sending = new Set<Promise<void>>();
   #failure: unknown;
+  #firstFailed = Infinity;
+  readonly #isOver = (): boolean => this.#failure !== undefined || this.#hooks.isStopped();
   written = 0;
 
-  /** `onRejected` is called for each row that the cluster rejects. */
-  constructor(client: TableClient, table: string, onRejected: (row: Row, problem: string) => void) {
+  constructor(client: TableClient, table: string, hooks: WriterHooks) {
     this.#client = client;
     this.#table = table;
-    this.#onRejected = onRejected;
+    this.#hooks = hooks;
   }
 
   /** Resolves when the next item may be added; `bytes` is the size of the item. */
@@ -61,11 +71,20 @@ export class BatchWriter {
     if (this.#failure !== undefined) throw this.#failure;
   }
 
+  /** Waits for the requests in flight. Returns the number of the first row that may be unwritten, or Infinity. */
+  async abandon(): Promise<number> {
+    await Promise.all(this.#sending);
+    return Math.min(this.#firstFailed, this.#batch[0]?.number ?? Infinity);
+  }
+
   #send(): void {
     const batch = this.#batch;
     this.#batch = [];
     this.#batchBytes = 0;
-    const sending = this.#write(batch).catch((error: unknown) => void (this.#failure ??= error)).finally(() => {
+    const sending = this.#write(batch).catch((error: unknown) => {
+      this.#failure ??= error;
+      this.#firstFailed = Math.min(this.#firstFailed, (batch[0] as Row).number);
+    }).finally(() => {
       this.#sending.delete(sending);
       for (const { key } of batch) this.#keys.delete(key);
     });
@@ -76,9 +95,10 @@ export class BatchWriter {
     let requests: readonly PutRequest[] = batch.map(({ item }) => ({ PutRequest: { Item: item } }));
     try {
       for (let attempt = 0; requests.length > 0; attempt++) {
+        if (attempt > 0 && this.#isOver()) throw new Error("The cluster left some items unprocessed");
         if (attempt > 0) await pause(attempt);
         const input = { RequestItems: { [this.#table]: requests } };
-        const { UnprocessedItems: rest } = await this.#client.call<Unprocessed>("BatchWriteItem", input);
+        const { UnprocessedItems: rest } = await this.#client.call<Unprocessed>("BatchWriteItem", input, this.#isOver);
         const left = rest?.[this.#table] ?? [];
         this.written += requests.length - left.length;
         // Progress resets the backoff.
@@ -93,11 +113,11 @@ export class BatchWriter {
 
   async #writeOne(row: Row): Promise<void> {
     try {
-      await this.#client.call("PutItem", { TableName: this.#table, Item: row.item });
+      await this.#client.call("PutItem", { TableName: this.#table, Item: row.item }, this.#isOver);
       this.written++;
     } catch (error) {
       if (!(error instanceof RequestError) || error.type !== "ValidationException") throw error;
-      this.#onRejected(row, error.message);
+      this.#hooks.rejected(row, error.message);
     }
   }
 }

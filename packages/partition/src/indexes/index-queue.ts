@@ -37,6 +37,8 @@ export class IndexQueue {
   /** Log index of the oldest change that is not acknowledged; undefined when none was found. */
   #oldest: number | undefined;
   #isFailing = false;
+  /** The mean size of the last batch's records, by which the engine avoids reading more than a batch. */
+  #pairBytes = 0;
 
   constructor(deps: PartitionDeps, state: ReplicaState, writes: WritePath) {
     this.#deps = deps;
@@ -80,13 +82,14 @@ export class IndexQueue {
     const from = this.#cursor === undefined ? start : Buffer.concat([this.#cursor, Buffer.of(0)]);
     this.#busy = true;
     this.#mayHaveMore = false;
-    const iterator = this.#deps.engine.iterate({ start: from, end });
+    const iterator = this.#deps.engine.iterate({ start: from, end, pairBytes: this.#pairBytes });
     iterator.next(queueBatchBytes, (pairs) => {
       const records = pairs.slice(0, queueBatchMax).map(({ key, value }): WaitingRecord => ({
         storedKey: Uint8Array.from(key),
         position: decodeIndexQueueKey(key),
         change: decodeChange(Uint8Array.from(value)),
       }));
+      this.#pairBytes = pairs.reduce((sum, { value }) => sum + value.length, 0) / Math.max(1, pairs.length);
       iterator.close();
       if (resetCount !== this.#resetCount) return;
       this.#oldest = records[0]?.position.index;

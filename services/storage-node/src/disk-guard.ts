@@ -3,7 +3,7 @@
 //
 //  enough   all writes are accepted
 //   short    less than the reserve is free: new data from clients is rejected
-//   spent    less than half of it is free: acknowledged changes that still have to reach an index wait, too
+//   spent    less than half of the base reserve is free: acknowledged changes for indexes wait, too
 //
 // Reads, deletions, and the commits and aborts of transactions continue to the last byte.
 //
@@ -44,6 +44,8 @@ export interface DiskGuardDeps {
   readonly node: number;
   nameOf(node: number): string | undefined;
   status(group: number): Pick<GroupStatus, "config" | "progress"> | undefined;
+  /** Returns the size of this node's replicas. */
+  dataBytes(): number;
   /** Called with the status after each measurement. */
   measured(status: DiskStatus | undefined): void;
   /** Sends a notice to all other nodes. */
@@ -69,14 +71,28 @@ const pollPeriodMsMin = 50;
 const fastestBytesPerMs = megabyte / 4;
 /** How long another node's notice stays valid. */
 const noticeLastsMs = 5 * pollPeriodMs;
-/** The multiple of the reserve that must be free to return to "enough", so that the level does not flap. */
-const hysteresisFactor = 1.5;
+/** The share of the base reserve that must also be free to return to "enough", so that the level does not flap. */
+const hysteresisShare = 0.5;
+/** The usual size of RocksDB's largest compactions: a file of 64 MB, and the ten or so below it. */
+const compactionBytesMax = 768 * megabyte;
+/** The replicas of a partition get the same writes, so their nodes compact at the same time. */
+const compactingNodesMax = 3;
 
 /**
- * Returns a disk's reserve. On any disk a node may suddenly need about 70 MB more, when RocksDB flushes its memtable
+ * Returns the reserve of a disk on which this node stores `dataBytes`. A compaction writes a copy of its input before
+ * it deletes that. Whatever else is on the disk may be other nodes, which need the same space.
+ */
+export function reserveOf(disk: DiskSpace, dataBytes: number): number {
+  const nodes = Math.min(compactingNodesMax, Math.max(1, (disk.totalBytes - disk.freeBytes) / Math.max(1, dataBytes)));
+  const forCompactions = Math.round(nodes * Math.min(dataBytes, compactionBytesMax));
+  return Math.min(baseReserveOf(disk) + forCompactions, disk.totalBytes / 2);
+}
+
+/**
+ * Returns the reserve of a node without data. It may suddenly need about 70 MB more, when RocksDB flushes its memtable
  * and starts a new log, and a local cluster's three nodes do so together. Small disks get a smaller reserve.
  */
-export function reserveOf({ totalBytes }: Pick<DiskSpace, "totalBytes">): number {
+function baseReserveOf({ totalBytes }: DiskSpace): number {
   return Math.min(256 * megabyte, totalBytes / (totalBytes < 256 * megabyte ? 8 : 4));
 }
 
@@ -97,7 +113,7 @@ export function createDiskGuard(deps: DiskGuardDeps): DiskGuard {
       isMeasuring = false;
       if (isStopped) return;
       const before = latest?.room ?? "enough";
-      latest = statusOf(spaces, before);
+      latest = statusOf(spaces, before, deps.dataBytes());
       const room = latest?.room ?? "enough";
       if (room !== before) logChange(log, before, room, latest);
       if (room !== "enough" || before !== "enough") deps.broadcast({ node: self, room });
@@ -152,14 +168,15 @@ function reasonFor(names: readonly string[]): string {
 }
 
 /** Returns the status of the disk that is closest to its reserve. */
-function statusOf(spaces: readonly DiskSpace[], before: SpaceLevel): DiskStatus | undefined {
-  const share = (disk: DiskSpace): number => disk.freeBytes / reserveOf(disk);
+function statusOf(spaces: readonly DiskSpace[], before: SpaceLevel, dataBytes: number): DiskStatus | undefined {
+  const share = (disk: DiskSpace): number => disk.freeBytes / reserveOf(disk, dataBytes);
   const [tightest] = spaces.toSorted((left, right) => share(left) - share(right));
   if (tightest === undefined) return undefined;
-  const reserveBytes = reserveOf(tightest);
+  const reserveBytes = reserveOf(tightest, dataBytes);
+  const baseBytes = baseReserveOf(tightest);
   const { freeBytes } = tightest;
-  const isShort = freeBytes < reserveBytes * (before === "enough" ? 1 : hysteresisFactor);
-  const room = freeBytes < reserveBytes / 2 ? "spent" : isShort ? "short" : "enough";
+  const isShort = freeBytes < reserveBytes + (before === "enough" ? 0 : baseBytes * hysteresisShare);
+  const room = freeBytes < baseBytes / 2 ? "spent" : isShort ? "short" : "enough";
   return { ...tightest, reserveBytes, room };
 }
 

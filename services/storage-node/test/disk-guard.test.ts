@@ -136,8 +136,24 @@ test("a retry of a write that was executed before the disks were full gets the f
 });
 
 test("the reserve leaves most of a small disk", () => {
-  const reserveMb = (diskMb: number): number => reserveOf({ totalBytes: diskMb * megabyte }) / megabyte;
+  const reserveMb = (diskMb: number): number => reserveOf({ totalBytes: diskMb * megabyte, freeBytes: 0 }, 0) / megabyte;
   assert.deepEqual([120, 600, 1024, 100_000].map(reserveMb), [15, 150, 256, 256]);
+});
+
+test("the reserve allows for a compaction on each node that may share the disk, up to half of the disk", () => {
+  const reserveMb = (mb: Record<"disk" | "used" | "data", number>): number =>
+    reserveOf({ totalBytes: mb.disk * megabyte, freeBytes: (mb.disk - mb.used) * megabyte }, mb.data * megabyte) / megabyte;
+  assert.equal(reserveMb({ disk: 2048, used: 1100, data: 231 }), 256 + 3 * 231);
+  assert.equal(reserveMb({ disk: 20_000, used: 10_000, data: 10_000 }), 256 + 768);
+  assert.equal(reserveMb({ disk: 100_000, used: 90_000, data: 10_000 }), 256 + 3 * 768);
+  assert.equal(reserveMb({ disk: 1000, used: 600, data: 200 }), 500);
+});
+
+test("the reserve grows with a node's data", async () => {
+  const cluster = await startCluster();
+  await cluster.leave(1 + 500_000 / reserve);
+  assert.equal((await cluster.put("b", { Item: { id: { S: "b" }, text: { S: "x".repeat(300_000) } } })).status, 200);
+  assert.equal((await cluster.put("c")).body["message"], full);
 });
 
 test("one full disk rejects no write while a new leader waits for the other follower's first response", () => {

@@ -20,7 +20,9 @@ import type RocksDB from "rocksdb-native";
 import { silentIterator, type Engine, type WriteOperation } from "./engine.ts";
 import { loadRocksDb } from "./rocksdb-binding.ts";
 import { asError, createNativeCalls, type NativeCalls } from "./rocksdb-calls.ts";
+import { Compactor } from "./rocksdb-compactor.ts";
 import { createRocksDbReader } from "./rocksdb-reader.ts";
+import { Snapshots } from "./rocksdb-snapshots.ts";
 
 /** Larger than the data written between two flushes that the log requests, so that each flush makes one file. */
 const defaultWriteBufferBytes = 32 * 1024 * 1024;
@@ -88,10 +90,13 @@ interface QueuedWrite {
   readonly done: () => void;
 }
 
-function createEngine(database: RocksDB, { clock, onFatal }: RocksDbEngineOptions): RocksDbEngine {
+function createEngine(database: RocksDB, { clock, log, onFatal }: RocksDbEngineOptions): RocksDbEngine {
   const calls = createNativeCalls(onFatal);
-  const reader = createRocksDbReader(database, { clock, calls });
-  const writer = createWriter(database, calls);
+  const snapshots = new Snapshots(database, clock);
+  const compactor = new Compactor({ database, clock, log, calls, snapshots });
+  const readerDeps = { database, clock, calls, snapshots, sampler: compactor };
+  const reader = createRocksDbReader(readerDeps);
+  const writer = createWriter(database, calls, compactor);
   const flush = createFlusher(database, calls);
   let closing = false;
   let closed = false;
@@ -121,8 +126,8 @@ function createEngine(database: RocksDB, { clock, onFatal }: RocksDbEngineOption
     },
     snapshot() {
       assert(!closing, "the engine is closed");
-      const session = database.snapshot();
-      const snapshotReader = createRocksDbReader(session, { clock, calls });
+      const held = snapshots.take();
+      const snapshotReader = createRocksDbReader(readerDeps, held);
       let snapshotClosed = false;
       return {
         get(keys, done) {
@@ -133,10 +138,11 @@ function createEngine(database: RocksDB, { clock, onFatal }: RocksDbEngineOption
           assert(!snapshotClosed, "the snapshot is closed");
           return snapshotReader.iterate(options);
         },
+        delaysCompaction: () => held.delaysCompaction,
         close() {
           if (snapshotClosed) return;
           snapshotClosed = true;
-          snapshotReader.whenSubmitted(() => void session.close());
+          snapshotReader.whenSubmitted(() => snapshots.release(held));
         },
       };
     },
@@ -149,18 +155,20 @@ function createEngine(database: RocksDB, { clock, onFatal }: RocksDbEngineOption
       calls.run(database.approximateSize(start, end, sizes), done);
     },
     compact(start, end, done) {
-      if (!closing) calls.run(database.compactRange(start, end).catch(() => undefined), done);
+      if (!closing) calls.run(compactor.compact({ start, end }), done);
     },
     close(done) {
       if (closed) return clock.defer(done);
       closeWaiters.push(done);
       if (closing) return undefined;
       closing = true;
+      compactor.stop();
       calls.closeIterators();
       return calls.whenIdle(closeNative);
     },
     abandon(done) {
       closing = true;
+      compactor.stop();
       calls.closeIterators();
       calls.whenIdleOrFailed(() => void database.close().then(done, done));
     },
@@ -168,7 +176,7 @@ function createEngine(database: RocksDB, { clock, onFatal }: RocksDbEngineOption
 }
 
 /** Returns the write function. An idle writer starts immediately; writes made meanwhile form the next batch. */
-function createWriter(database: RocksDB, calls: NativeCalls): (write: QueuedWrite) => void {
+function createWriter(database: RocksDB, calls: NativeCalls, compactor: Compactor): (write: QueuedWrite) => void {
   let queue: QueuedWrite[] = [];
   let inFlight = false;
 
@@ -195,6 +203,7 @@ function createWriter(database: RocksDB, calls: NativeCalls): (write: QueuedWrit
   const finish = (writes: readonly QueuedWrite[]): void => {
     inFlight = false;
     if (queue.length > 0) submit();
+    for (const write of writes) compactor.noteWritten(write.operations);
     for (const write of writes) write.done();
   };
 

@@ -12,14 +12,24 @@ import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { default as RocksDB, NativeIterator } from "rocksdb-native";
 import type { EngineIterator, IterateOptions, KeyValue } from "./engine.ts";
 import type { NativeCalls } from "./rocksdb-calls.ts";
+import type { HeldSnapshot, Snapshots } from "./rocksdb-snapshots.ts";
 
 const nativeLifetimeMs = 2000;
 const firstChunkPairs = 32;
 const chunkPairsMax = 512;
 
 export interface ReaderDeps {
+  readonly database: RocksDB;
   readonly clock: Clock;
   readonly calls: NativeCalls;
+  readonly snapshots: Snapshots;
+  readonly sampler: ReadSampler;
+}
+
+export interface ReadSampler {
+  /** Returns whether a read of this duration should be passed to `noteRead`. */
+  samplesRead(tookMs: number): boolean;
+  noteRead(range: Pick<IterateOptions, "start" | "end">): void;
 }
 
 type ChunkCallback = Parameters<EngineIterator["next"]>[1];
@@ -27,7 +37,7 @@ type ChunkCallback = Parameters<EngineIterator["next"]>[1];
 export class RocksDbIterator implements EngineIterator {
   readonly #deps: ReaderDeps;
   readonly #options: IterateOptions;
-  readonly #session: RocksDB;
+  readonly #snapshot: HeldSnapshot | undefined;
   /** The bounds of the part of the range that RocksDB has not returned yet. */
   #start: Uint8Array;
   #end: Uint8Array;
@@ -42,13 +52,13 @@ export class RocksDbIterator implements EngineIterator {
   #isBusy = false;
   #isClosed = false;
 
-  constructor(database: RocksDB, deps: ReaderDeps, options: IterateOptions) {
+  constructor(deps: ReaderDeps, options: IterateOptions, snapshot: HeldSnapshot | undefined) {
     this.#deps = deps;
     this.#options = options;
     this.#start = options.start;
     this.#end = options.end;
-    this.#session = options.mayBeLater === true ? database : database.snapshot();
-    this.#native = this.#createNative();
+    if (snapshot !== undefined) this.#snapshot = deps.snapshots.share(snapshot);
+    else if (options.mayBeLater !== true) this.#snapshot = deps.snapshots.take();
     deps.calls.openIterators.add(this);
   }
 
@@ -64,14 +74,14 @@ export class RocksDbIterator implements EngineIterator {
     if (this.#isClosed) return;
     this.#isClosed = true;
     this.#deps.calls.openIterators.delete(this);
-    // A native iterator holds its own reference to the snapshot.
-    if (this.#options.mayBeLater !== true) void this.#session.close();
+    if (this.#snapshot !== undefined) this.#deps.snapshots.release(this.#snapshot);
     if (!this.#isBusy) this.#destroyNative();
   }
 
   #createNative(): NativeIterator {
     const { reverse = false } = this.#options;
-    const native = this.#session.iterator({ gte: this.#start, lt: this.#end, reverse, capacity: firstChunkPairs });
+    const session = this.#snapshot?.session ?? this.#deps.database;
+    const native = session.iterator({ gte: this.#start, lt: this.#end, reverse, capacity: firstChunkPairs });
     native.push = (pair) => {
       if (pair === null) this.#isExhausted = true;
       else {
@@ -86,11 +96,13 @@ export class RocksDbIterator implements EngineIterator {
 
   #read(bytesMax: number, done: () => void): void {
     const native = this.#native ??= this.#createNative();
+    const startedAt = this.#deps.clock.now();
     const readChunk = (): void => {
       this.#isOpen = true;
       if (this.#isClosed) return done();
       this.#setCapacity(native, bytesMax);
       native._read(this.#guarded(() => {
+        this.#maybeSample(startedAt);
         if (!this.#isExhausted) this.#advance();
         done();
       }));
@@ -108,6 +120,17 @@ export class RocksDbIterator implements EngineIterator {
     native._resize();
   }
 
+  /** Offers the range of the last chunk as a sample, unless it belongs to a long walk, which passes it only once. */
+  #maybeSample(startedAt: number): void {
+    const { clock, sampler } = this.#deps;
+    const isLongWalk = startedAt - (this.#snapshot?.takenAt ?? startedAt) > nativeLifetimeMs;
+    if (isLongWalk || !sampler.samplesRead(clock.now() - startedAt)) return;
+    const [start, end] = [this.#start, this.#end];
+    const last = this.#isExhausted ? undefined : this.#pairs.at(-1)?.key;
+    if (last === undefined) sampler.noteRead({ start, end });
+    else sampler.noteRead(this.#options.reverse === true ? { start: last, end } : { start, end: keyAfter(last) });
+  }
+
   /** Moves a bound past the last pair. Its key is copied, because the caller may overwrite it. */
   #advance(): void {
     const { key } = this.#pairs.at(-1) as KeyValue;
@@ -123,7 +146,7 @@ export class RocksDbIterator implements EngineIterator {
       done(taken, this.#isExhausted && this.#pairs.length === 0);
     }
     // Most iterators are closed by now, and need no timer. One without a snapshot could not be reopened.
-    if (this.#isOpen && this.#options.mayBeLater !== true) {
+    if (this.#isOpen && this.#snapshot !== undefined) {
       this.#expiry ??= this.#deps.clock.after(nativeLifetimeMs, () => {
         this.#isExpired = true;
         if (!this.#isBusy) this.#destroyNative();
@@ -167,6 +190,6 @@ export class RocksDbIterator implements EngineIterator {
 }
 
 /** Returns the least key that is greater than `key`. */
-function keyAfter(key: Uint8Array): Uint8Array {
+export function keyAfter(key: Uint8Array): Uint8Array {
   return Buffer.concat([key], key.length + 1);
 }

@@ -12,14 +12,19 @@ declare module "rocksdb-native" {
     flush(): Promise<void>;
   }
 
+  export interface Pair {
+    readonly key: Uint8Array;
+    readonly value: Uint8Array;
+  }
+
   /** A stream; the members here are its hooks, called directly to read exactly one chunk at a time. */
-  export interface NativeIterator {
+  export interface NativeIterator extends AsyncIterable<Pair> {
     _capacity: number;
     _resize(): void;
     _open(done: (error: Error | null) => void): void;
     _read(done: (error: Error | null) => void): void;
     _destroy(done: (error: Error | null) => void): void;
-    push(pair: { readonly key: Uint8Array; readonly value: Uint8Array } | null): boolean;
+    push(pair: Pair | null): boolean;
   }
 
   export interface BatchOptions {
@@ -50,6 +55,11 @@ declare module "rocksdb-native" {
 
   export default class RocksDB {
     constructor(path: string, options: DatabaseOptions);
+    readonly _state: {
+      compactRange(
+        database: RocksDB, start: Uint8Array, end: Uint8Array, options: { readonly bottommostLevelCompaction: number },
+      ): Promise<void>;
+    };
     ready(): Promise<void>;
     close(): Promise<void>;
     snapshot(): RocksDB;
@@ -57,7 +67,8 @@ declare module "rocksdb-native" {
     write(options: BatchOptions): WriteBatch;
     iterator(options: RangeOptions): NativeIterator;
     flush(): Promise<void>;
-    compactRange(start: Uint8Array, end: Uint8Array): Promise<void>;
+    peek(options: Omit<RangeOptions, "capacity">): Promise<Pair | null>;
+    getProperty(name: string): Promise<string | undefined>;
     approximateSize(
       start: Uint8Array,
       end: Uint8Array,

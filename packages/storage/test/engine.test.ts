@@ -14,6 +14,7 @@ import { BufferingEngine } from "../src/write-buffer/buffering-engine.ts";
 import { CachingEngine } from "../src/read-cache/caching-engine.ts";
 import { loadRocksDb } from "../src/rocksdb-binding.ts";
 import { openRocksDbEngine } from "../src/rocksdb-engine.ts";
+import { compactRange } from "../src/rocksdb-garbage.ts";
 import { describeEngine, type EngineUnderTest } from "./engine-conformance.ts";
 import { close, flush, get, put, write } from "./engine-helpers.ts";
 
@@ -106,7 +107,7 @@ test("a failing RocksDB reports only its first error, and no callback runs after
   engine.approximateBytes(Buffer.of(0), Buffer.of(1), () => assert.fail("it was measured"));
   engine.get([Buffer.of(0)], () => assert.fail("it was read"));
   const database = failures[0]!.mock.calls[0]!.this as InstanceType<typeof RocksDB>;
-  await database.compactRange(Buffer.of(0), Buffer.of(1));
+  await compactRange(database, { start: Buffer.of(0), end: Buffer.of(1) }, "skip");
   assert.deepEqual(errors, ["flush"]);
   await database.close();
   rmSync(path, { recursive: true });

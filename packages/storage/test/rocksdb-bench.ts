@@ -8,6 +8,7 @@ import type { Clock } from "@azimuth/foundation/clock.ts";
 import { silentLogger } from "@azimuth/foundation/logger.ts";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
+import type RocksDB from "rocksdb-native";
 import { encryptEngine } from "../src/encryption/encrypted-engine.ts";
 import type { Engine } from "../src/engine.ts";
 import { loadRocksDb } from "../src/rocksdb-binding.ts";
@@ -34,8 +35,9 @@ export async function openBench(context: TestContext, { isEncrypted = false } = 
     const encryption = { version: 3, clock, random: createSeededRandom("nonces") } as const;
     return isEncrypted ? new BufferingEngine(encryptEngine(plain, Buffer.alloc(32, 7), encryption), clock) : plain;
   };
+  const database = () => ready.mock.calls.at(-1)!.this as RocksDB & { _state: { io: { isIdle(): boolean; idle(): Promise<void> } } };
   const nativeCallsEnded = async (): Promise<void> => {
-    const { io } = (ready.mock.calls.at(-1)!.this as { _state: { io: { isIdle(): boolean; idle(): Promise<void> } } })._state;
+    const { io } = database()._state;
     do {
       await io.idle();
       await new Promise<void>((done) => clock.defer(done));
@@ -45,6 +47,11 @@ export async function openBench(context: TestContext, { isEncrypted = false } = 
     engine: await open(),
     files: () => readdirSync(path).filter((name) => name.endsWith(".sst")),
     fileBytes: (): number => bench.files().reduce((sum, name) => sum + (statSync(join(path, name), { throwIfNoEntry: false })?.size ?? 0), 0),
+    /** Counts the values and tombstones that RocksDB stores, which is the most that a read can walk over. */
+    async entries(): Promise<number> {
+      const inFiles = /# entries=(\d+)/.exec((await database().getProperty("rocksdb.aggregated-table-properties"))!)![1];
+      return Number(inFiles) + Number(await database().getProperty("rocksdb.num-entries-active-mem-table"));
+    },
     fireTimers(): void {
       for (const callback of [...timers]) if (timers.delete(callback)) callback();
     },

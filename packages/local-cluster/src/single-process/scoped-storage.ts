@@ -13,7 +13,11 @@ export function engineWithin(scope: ProcessScope, engine: Engine): Engine {
     write: (operations, done) => engine.write(operations, within(done)),
     snapshot() {
       const snapshot = engine.snapshot();
-      return { ...readerWithin(scope, snapshot), close: () => snapshot.close() };
+      return {
+        ...readerWithin(scope, snapshot),
+        delaysCompaction: () => snapshot.delaysCompaction?.() === true,
+        close: () => snapshot.close(),
+      };
     },
     flush: (done) => engine.flush(within(done)),
     approximateBytes: (start, end, done) =>

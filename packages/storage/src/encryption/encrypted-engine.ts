@@ -70,6 +70,7 @@ export function encryptEngine(
           assert(!isClosed, "the snapshot is closed");
           reader.get(keys, done);
         },
+        delaysCompaction: () => snapshot.delaysCompaction?.() === true,
         close() {
           isClosed = true;
           reader.submit();

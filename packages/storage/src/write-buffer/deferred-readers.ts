@@ -23,7 +23,10 @@ export function laterIterator(make: Make<EngineIterator>): EngineIterator {
 export function laterSnapshot(make: Make<EngineSnapshot>): EngineSnapshot {
   const use = whenMade(make);
   let isClosed = false;
+  let underlying: EngineSnapshot | undefined;
+  use((snapshot) => void (underlying = snapshot));
   return {
+    delaysCompaction: () => underlying?.delaysCompaction?.() === true,
     get(keys, done) {
       assert(!isClosed, "the snapshot is closed");
       use((snapshot) => snapshot.get(keys, done));

@@ -1,0 +1,191 @@
+// Compacts the ranges of RocksDB that hold mostly deleted data (docs/internals/compaction.md). RocksDB compacts only as
+// more is written, so an idle node would keep such data for ever. It also slows the reads of other keys: the binding
+// sets no bounds on iterators, which therefore walk over every tombstone up to the next live key.
+//
+// A range is measured after it was deleted, after a burst of deletions in it, and when it is read slowly. Slow reads
+// also find the garbage from before a restart. Their time only selects what to measure; the measured size decides.
+//
+// Invariants: nothing here changes what a read returns; one compaction runs at a time; a failure is only logged.
+import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
+import type { Logger } from "@azimuth/foundation/logger.ts";
+import type RocksDB from "rocksdb-native";
+import type { WriteOperation } from "./engine.ts";
+import { asError, type NativeCalls } from "./rocksdb-calls.ts";
+import { compactRange, garbageAmong, garbageOfDeleted, widen, type Span } from "./rocksdb-garbage.ts";
+import type { ReadSampler } from "./rocksdb-iterator.ts";
+import type { Snapshots } from "./rocksdb-snapshots.ts";
+
+const periodMs = 1000;
+/** The pause after a round of work, as a multiple of its duration. */
+const pauseFactor = 10;
+const pauseMsMax = 60_000;
+/** The least duration of a slow read, and the total of such durations after which a read is sampled. */
+const slowReadMs = 0.5;
+const samplePeriodMs = 50;
+/** One deletion in so many is sampled. The number is prime, so that samples do not fall in step with batches. */
+const deletionsPerSample = 9973;
+const samplesMax = 4;
+/** Deleted ranges are compacted if together they hold this share of the database, within these limits. */
+const deletedShareMin = 0.05;
+const deletedBytesLimits = { least: 1 << 20, most: 64 << 20 };
+/** Further ranges are left to RocksDB. */
+const rangesMax = 16_384;
+
+export interface CompactorDeps {
+  readonly database: RocksDB;
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly calls: NativeCalls;
+  readonly snapshots: Snapshots;
+}
+
+interface Garbage {
+  readonly span: Span;
+  readonly measure: typeof garbageAmong;
+  readonly foundAt: number;
+}
+
+export class Compactor implements ReadSampler {
+  readonly #deps: CompactorDeps;
+  readonly #deletedRanges: Span[] = [];
+  readonly #deletionSamples: Span[] = [];
+  readonly #readSamples: Span[] = [];
+  /** The garbage that awaits its compaction, the oldest first. */
+  readonly #found: Garbage[] = [];
+  #deletions = 0;
+  #deletionsAtLastRound = 0;
+  #slowMs = 0;
+  #lastCompaction: Promise<unknown> = Promise.resolve();
+  /** The timer of the next or the current round; undefined while there is nothing to do. */
+  #timer: Timer | undefined;
+  #isStopped = false;
+
+  constructor(deps: CompactorDeps) {
+    this.#deps = deps;
+  }
+
+  noteWritten(operations: readonly WriteOperation[]): void {
+    for (const operation of operations) {
+      if (operation.kind === "delete") this.#noteDeletion(operation.key);
+      else if (operation.kind === "delete-range") this.#noteDeletedRange(operation);
+    }
+  }
+
+  /** Samples reads in proportion to their duration. */
+  samplesRead(tookMs: number): boolean {
+    if (tookMs < slowReadMs || this.#readSamples.length >= samplesMax) return false;
+    this.#slowMs += tookMs;
+    return this.#slowMs >= samplePeriodMs;
+  }
+
+  noteRead(span: Span): void {
+    this.#slowMs = 0;
+    this.#readSamples.push(copyOf(span));
+    this.#wake(0);
+  }
+
+  /** Compacts a range after the earlier ones, because each occupies one of the few threads that reads and syncs use. */
+  compact(range: Span, mode: "skip" | "force" = "skip"): Promise<unknown> {
+    this.#lastCompaction = this.#lastCompaction
+      .then(() => (this.#isStopped ? undefined : compactRange(this.#deps.database, range, mode)))
+      .catch((error: unknown) => this.#logFailure(error));
+    return this.#lastCompaction;
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#timer?.cancel();
+  }
+
+  #noteDeletion(key: Uint8Array): void {
+    if (++this.#deletions % deletionsPerSample !== 0) return;
+    if (this.#deletionSamples.push(copyOf({ start: key, end: key })) > samplesMax) this.#deletionSamples.shift();
+    this.#wake(periodMs);
+  }
+
+  #noteDeletedRange(span: Span): void {
+    if (Buffer.compare(span.start, span.end) >= 0 || this.#deletedRanges.length >= rangesMax) return;
+    this.#deletedRanges.push(copyOf(span));
+    this.#wake(periodMs);
+  }
+
+  #wake(afterMs: number): void {
+    if (!this.#isStopped) this.#timer ??= this.#deps.clock.after(afterMs, () => this.#runRound());
+  }
+
+  #runRound(): void {
+    const { clock, calls } = this.#deps;
+    const queues = [this.#deletedRanges, this.#deletionSamples, this.#readSamples, this.#found];
+    if (queues.every(({ length }) => length === 0)) {
+      this.#timer = undefined;
+      return;
+    }
+    const startedAt = clock.now();
+    const round = this.#measureDeletedRanges().then(() => this.#measureSamples()).then(() => this.#compactFound());
+    calls.run(round.catch((error: unknown) => this.#logFailure(error)), () => {
+      this.#timer = undefined;
+      this.#wake(Math.min(pauseMsMax, Math.max(periodMs, pauseFactor * (clock.now() - startedAt))));
+    });
+  }
+
+  async #measureDeletedRanges(): Promise<void> {
+    const { database, clock } = this.#deps;
+    const foundAt = clock.now();
+    const found: Garbage[] = [];
+    let total = 0;
+    for (const span of this.#deletedRanges.splice(0)) {
+      if (this.#isStopped) return;
+      const bytes = await garbageOfDeleted(database, span);
+      if (bytes > 0) found.push({ span, measure: garbageOfDeleted, foundAt });
+      total += bytes;
+    }
+    const share = deletedShareMin * Number(await database.getProperty("rocksdb.live-sst-files-size"));
+    if (total < Math.min(deletedBytesLimits.most, Math.max(deletedBytesLimits.least, share))) return;
+    this.#found.push(...found.slice(0, rangesMax - this.#found.length));
+  }
+
+  async #measureSamples(): Promise<void> {
+    const { database, clock } = this.#deps;
+    const foundAt = clock.now();
+    // While deletions continue, a compaction is worthwhile only if reads suffer.
+    const hasBurstEnded = this.#deletions === this.#deletionsAtLastRound;
+    this.#deletionsAtLastRound = this.#deletions;
+    for (const sample of [...this.#readSamples.splice(0), ...(hasBurstEnded ? this.#deletionSamples.splice(0) : [])]) {
+      if (this.#isStopped || this.#found.length >= rangesMax) return;
+      if (this.#found.some(({ span }) => contains(span, sample))) continue;
+      const span = await widen(database, sample);
+      const bytes = await garbageAmong(database, span);
+      if (bytes > 0) this.#found.push({ span, measure: garbageAmong, foundAt });
+    }
+  }
+
+  async #compactFound(): Promise<void> {
+    const { database, log, snapshots } = this.#deps;
+    while (this.#found.length > 0 && !this.#isStopped) {
+      const { span, measure, foundAt } = this.#found[0] as Garbage;
+      // A compaction would only copy the data that an older snapshot can see.
+      const older = snapshots.takenBefore(foundAt);
+      for (const snapshot of older) snapshot.delaysCompaction = true;
+      if (older.length > 0) return;
+      this.#found.shift();
+      const bytes = await measure(database, span);
+      if (bytes === 0) continue;
+      log.debug("compacting deleted data", { bytes });
+      await this.compact(span);
+      // A file that overlaps no other is moved to the last level as it is, with its tombstones.
+      if (await measure(database, span) > 0) await this.compact(span, "force");
+    }
+  }
+
+  #logFailure(error: unknown): void {
+    this.#deps.log.warn("deleted data could not be compacted", { reason: asError(error).message });
+  }
+}
+
+function copyOf({ start, end }: Span): Span {
+  return { start: Uint8Array.from(start), end: Uint8Array.from(end) };
+}
+
+function contains(outer: Span, inner: Span): boolean {
+  return Buffer.compare(outer.start, inner.start) <= 0 && Buffer.compare(inner.end, outer.end) <= 0;
+}

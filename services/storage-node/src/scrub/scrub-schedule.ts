@@ -7,6 +7,7 @@ import { nodeOfReplica, type GroupStatus, type ReplicationHost } from "@azimuth/
 import type { IdleReplicas } from "./idle-replicas.ts";
 import type { ScrubCoordinator, ScrubOptions } from "./scrub-coordinator.ts";
 import type { SendScrubMessage } from "./scrub-messages.ts";
+import type { DigestReader } from "./state-digest.ts";
 
 export interface ScheduleDeps {
   readonly clock: Clock;
@@ -14,6 +15,8 @@ export interface ScheduleDeps {
   readonly host: ReplicationHost;
   readonly coordinator: ScrubCoordinator;
   readonly idle: IdleReplicas;
+  /** The reader of background scrubs. */
+  readonly reader: Pick<DigestReader, "isAhead">;
   readonly send: SendScrubMessage;
   /** The least time from the end of a group's scrub to its next; Infinity for no periodic scrubs. */
   readonly intervalMs: number;
@@ -125,8 +128,8 @@ export class ScrubSchedule {
   }
 
   #next(): void {
-    const { clock, coordinator } = this.#deps;
-    while (coordinator.running === 0 && this.#due.length > 0) {
+    const { clock, coordinator, reader } = this.#deps;
+    while (coordinator.running === 0 && !reader.isAhead && this.#due.length > 0) {
       const group = this.#due.pop() as number;
       const status = this.#statusIfLeader(group);
       if (status === undefined || (this.#dueAtByGroup.get(group) ?? Infinity) > clock.now()) continue;

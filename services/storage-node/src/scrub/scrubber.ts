@@ -76,7 +76,8 @@ export class Scrubber {
     this.participant = new ScrubParticipant({ ...deps, readers, sources });
     const coordinator = this.#coordinator = new ScrubCoordinator({ ...deps, nameOf: this.#nameOf });
     const idle = this.#idle = new IdleReplicas(deps.bytesOf);
-    this.#schedule = new ScrubSchedule({ ...deps, coordinator, idle, intervalMs: (scrubSeconds || Infinity) * 1000 });
+    const intervalMs = (scrubSeconds || Infinity) * 1000;
+    this.#schedule = new ScrubSchedule({ ...deps, coordinator, idle, reader: readers.background, intervalMs });
     this.#damaged = new DamagedReplicas(() => new Set(host.stats().closed.map(({ group }) => group)));
   }
 

@@ -2,6 +2,9 @@
 // each key with its value, in plain text. A sum does not depend on the order of the pairs, which differs between
 // encrypted nodes for idempotency records. Reading for a digest also verifies RocksDB's own checksums.
 //
+// A long digest whose snapshot keeps the engine from removing deleted data reads faster. The node then starts no scrub
+// for the time that it saved, which keeps the average rate.
+//
 // Nodes of different versions compare digests, so this definition must not change without a new message topic.
 import { hash } from "node:crypto";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
@@ -19,6 +22,8 @@ const chunkBytes = 64 << 10;
 const pairOverheadBytes = 256;
 /** A shorter pause is put off until it has added up to this, because timers are no more precise. */
 const pauseMsMin = 5;
+/** A digest that delays a compaction reads this many times as fast, once it has run for this long. */
+const speedUp = { factor: 16, afterMs: 30_000 };
 /** The sum has 128 bits, in words that are added separately. */
 const sumWords = 4;
 const scratch = Buffer.alloc(8 << 10);
@@ -27,6 +32,7 @@ export class DigestReader {
   readonly #clock: Clock;
   readonly #bytesPerMs: number;
   #nextReadAt = 0;
+  #aheadUntil = -Infinity;
   bytesRead = 0;
 
   constructor(clock: Clock, bytesPerSecond: number) {
@@ -34,10 +40,16 @@ export class DigestReader {
     this.#bytesPerMs = bytesPerSecond / 1000;
   }
 
+  /** Whether more has been read than the rate allows until now. */
+  get isAhead(): boolean {
+    return this.#clock.now() < this.#aheadUntil;
+  }
+
   /** Reads the state and closes it. The returned function abandons the work, after which `done` is not called. */
   digest({ reader, ranges }: CapturedState, done: (result: StateDigest) => void): () => void {
     const sum = new Uint32Array(sumWords);
     const remaining = [...ranges];
+    const startedAt = this.#clock.now();
     let iterator: EngineIterator | undefined;
     let pause: Timer | undefined;
     let bytes = 0;
@@ -69,7 +81,8 @@ export class DigestReader {
         addPair(sum, key, value);
         bytes += key.length + value.length;
       }
-      const pauseMs = this.#charge(bytes - before, pairs.length);
+      const isFaster = reader.delaysCompaction?.() === true && this.#clock.now() - startedAt >= speedUp.afterMs;
+      const pauseMs = this.#charge(bytes - before, pairs.length, isFaster);
       if (pauseMs >= pauseMsMin) pause = this.#clock.after(pauseMs, read);
       else this.#clock.defer(() => void (isClosed || read()));
     };
@@ -78,10 +91,12 @@ export class DigestReader {
   }
 
   /** Accounts for a chunk, and returns the time until the next may be read. */
-  #charge(bytes: number, pairs: number): number {
+  #charge(bytes: number, pairs: number, isFaster: boolean): number {
     const now = this.#clock.now();
     this.bytesRead += bytes;
-    this.#nextReadAt = Math.max(this.#nextReadAt, now) + (bytes + pairs * pairOverheadBytes) / this.#bytesPerMs;
+    const costMs = (bytes + pairs * pairOverheadBytes) / this.#bytesPerMs;
+    if (isFaster) this.#aheadUntil = Math.max(this.#aheadUntil, now) + costMs;
+    this.#nextReadAt = Math.max(this.#nextReadAt, now) + (isFaster ? costMs / speedUp.factor : costMs);
     return this.#nextReadAt - now;
   }
 }

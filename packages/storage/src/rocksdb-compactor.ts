@@ -15,16 +15,17 @@ import { compactRange, garbageAmong, garbageOfDeleted, widen, type Span } from "
 import type { ReadSampler } from "./rocksdb-iterator.ts";
 import type { Snapshots } from "./rocksdb-snapshots.ts";
 
-const periodMs = 1000;
-/** The pause after a round of work, as a multiple of its duration. */
+const periodMs = 500;
+/** The pause after a round, as a multiple of the time that its compactions took. */
 const pauseFactor = 10;
 const pauseMsMax = 60_000;
 /** The least duration of a slow read, and the total of such durations after which a read is sampled. */
 const slowReadMs = 0.5;
 const samplePeriodMs = 50;
+const readSamplesMax = 1;
 /** One deletion in so many is sampled. The number is prime, so that samples do not fall in step with batches. */
 const deletionsPerSample = 9973;
-const samplesMax = 4;
+const deletionSamplesMax = 4;
 /** Deleted ranges are compacted if together they hold this share of the database, within these limits. */
 const deletedShareMin = 0.05;
 const deletedBytesLimits = { least: 1 << 20, most: 64 << 20 };
@@ -52,6 +53,8 @@ export class Compactor implements ReadSampler {
   readonly #readSamples: Span[] = [];
   /** The garbage that awaits its compaction, the oldest first. */
   readonly #found: Garbage[] = [];
+  /** Whether a wait or a compaction has followed the measurement of that garbage. */
+  #areMeasuresStale = false;
   #deletions = 0;
   #deletionsAtLastRound = 0;
   #slowMs = 0;
@@ -73,7 +76,7 @@ export class Compactor implements ReadSampler {
 
   /** Samples reads in proportion to their duration. */
   samplesRead(tookMs: number): boolean {
-    if (tookMs < slowReadMs || this.#readSamples.length >= samplesMax) return false;
+    if (tookMs < slowReadMs || this.#readSamples.length >= readSamplesMax) return false;
     this.#slowMs += tookMs;
     return this.#slowMs >= samplePeriodMs;
   }
@@ -99,7 +102,8 @@ export class Compactor implements ReadSampler {
 
   #noteDeletion(key: Uint8Array): void {
     if (++this.#deletions % deletionsPerSample !== 0) return;
-    if (this.#deletionSamples.push(copyOf({ start: key, end: key })) > samplesMax) this.#deletionSamples.shift();
+    this.#deletionSamples.push(copyOf({ start: key, end: key }));
+    if (this.#deletionSamples.length > deletionSamplesMax) this.#deletionSamples.shift();
     this.#wake(periodMs);
   }
 
@@ -114,17 +118,16 @@ export class Compactor implements ReadSampler {
   }
 
   #runRound(): void {
-    const { clock, calls } = this.#deps;
+    const { calls } = this.#deps;
     const queues = [this.#deletedRanges, this.#deletionSamples, this.#readSamples, this.#found];
     if (queues.every(({ length }) => length === 0)) {
       this.#timer = undefined;
       return;
     }
-    const startedAt = clock.now();
     const round = this.#measureDeletedRanges().then(() => this.#measureSamples()).then(() => this.#compactFound());
-    calls.run(round.catch((error: unknown) => this.#logFailure(error)), () => {
+    calls.run(round.catch((error: unknown) => this.#logFailure(error)), (compactedMs) => {
       this.#timer = undefined;
-      this.#wake(Math.min(pauseMsMax, Math.max(periodMs, pauseFactor * (clock.now() - startedAt))));
+      this.#wake(Math.min(pauseMsMax, Math.max(periodMs, pauseFactor * (compactedMs ?? 0))));
     });
   }
 
@@ -159,22 +162,27 @@ export class Compactor implements ReadSampler {
     }
   }
 
-  async #compactFound(): Promise<void> {
-    const { database, log, snapshots } = this.#deps;
+  /** Compacts the garbage that no snapshot holds, and returns the time that it took. */
+  async #compactFound(): Promise<number> {
+    const { database, clock, log, snapshots } = this.#deps;
+    const startedAt = clock.now();
     while (this.#found.length > 0 && !this.#isStopped) {
       const { span, measure, foundAt } = this.#found[0] as Garbage;
       // A compaction would only copy the data that an older snapshot can see.
       const older = snapshots.takenBefore(foundAt);
       for (const snapshot of older) snapshot.delaysCompaction = true;
-      if (older.length > 0) return;
+      const isStale = this.#areMeasuresStale;
+      this.#areMeasuresStale = true;
+      if (older.length > 0) break;
       this.#found.shift();
-      const bytes = await measure(database, span);
-      if (bytes === 0) continue;
-      log.debug("compacting deleted data", { bytes });
+      if (isStale && await measure(database, span) === 0) continue;
+      log.debug("compacting deleted data");
       await this.compact(span);
       // A file that overlaps no other is moved to the last level as it is, with its tombstones.
       if (await measure(database, span) > 0) await this.compact(span, "force");
     }
+    this.#areMeasuresStale = this.#found.length > 0;
+    return clock.now() - startedAt;
   }
 
   #logFailure(error: unknown): void {

@@ -51,7 +51,8 @@ export function absurdRaft(group: number, from: number, to: number): readonly Bu
   for (const term of [0, huge]) {
     for (const response of [false, true]) {
       for (const quiesce of [false, true]) {
-        frames.push([{ kind: "heartbeats", beats: [{ group, from, to, term, commit: huge, readPosition: huge, response, quiesce }] }]);
+        const beat = { group, from, to, term, commit: huge, readPosition: huge, response, quiesce, neededIndex: huge };
+        frames.push([{ kind: "heartbeats", beats: [beat] }]);
       }
     }
   }

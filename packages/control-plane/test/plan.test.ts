@@ -36,6 +36,10 @@ interface Situation {
   readonly health?: Readonly<Record<number, Pick<NodeReport, "rank" | "lacksSpace">>>;
   readonly corrupted?: readonly number[];
   readonly lag?: number;
+  readonly progress?: Partial<GroupReport["progress"][number]>;
+  readonly preparesSplit?: boolean;
+  /** Whether it is time to balance the leaders. */
+  readonly balances?: boolean;
   readonly learnerInitialised?: boolean;
   readonly applied?: number;
   /** The number of other partitions that have lost their leaders while a replica was being replaced. */
@@ -79,7 +83,9 @@ function observe(situation: Situation, record: PartitionRecord): Observations {
       replica: other,
       match: lastIndex - (situation.lag ?? 0),
       active: situation.silentRespond === true || !situation.silent?.includes(nodeOfReplica(other)),
+      ...situation.progress,
     })),
+    preparesSplit: situation.preparesSplit ?? false,
     items: 0, bytes: 0, corrupted: situation.corrupted?.includes(replica) ?? false,
   });
   const reports = new Map([...zoneByNode.keys()].map((node) => {
@@ -89,7 +95,7 @@ function observe(situation: Situation, record: PartitionRecord): Observations {
     return [node, { report, receivedAt }] as const;
   }));
   const lastTransferByGroup = new Map();
-  const times = { leadingSince: 0, lastBalanceAt: now, lastBusyAt: -Infinity };
+  const times = { leadingSince: 0, lastBalanceAt: situation.balances ? 0 : now, lastBusyAt: -Infinity };
   return { ...times, reports, missingSince: new Map(), lastTransferByGroup, loads: { of: () => 0 } };
 }
 
@@ -110,6 +116,11 @@ const situations: readonly (readonly [string, Situation, readonly object[]])[] =
   ["a voter is damaged and there is a spare", { corrupted: [3] }, [start(3, 4, "damaged")]],
   ["a voter is damaged and its node is the last of its zone", { corrupted: [2] }, [start(2, 0, "damaged")]],
   ["a voter's node drains", { states: { 3: "draining" } }, [start(3, 4, "drain")]],
+  ["a voter's node drains while the leader prepares a split", { states: { 3: "draining" }, preparesSplit: true }, []],
+  ["a voter's node is dead while the leader prepares a split", { silent: [3], preparesSplit: true }, [start(3, 4, "node-lost")]],
+  ["the leader should move", { states: { 1: "draining" }, balances: true }, [{ kind: "transfer-leader", group: 1, to: 2 }]],
+  ["the leader should move, but prepares a split", { states: { 1: "draining" }, balances: true, preparesSplit: true }, []],
+  ["the leader should move, but sends a snapshot", { states: { 1: "draining" }, balances: true, progress: { state: "snapshot" } }, []],
   ["a replica is missing", { record: { voters: [1, 2] } }, [start(0, 4, "too-few")]],
   ["a replica is missing, and a zone that has one has a spare, too",
     { record: { voters: [1, 2] }, zones: { 4: "a" } }, [start(0, 3, "too-few")]],
@@ -120,6 +131,9 @@ const situations: readonly (readonly [string, Situation, readonly object[]])[] =
   ["the learner has no state yet",
     { record: underWay, group: { learners: [fresh] }, learnerInitialised: false }, []],
   ["the learner lags", { record: underWay, group: { learners: [fresh] }, lag: 500 }, []],
+  ["the learner lacks only the many writes of the last second",
+    { record: underWay, group: { learners: [fresh] }, lag: 500, progress: { keepsUp: true } },
+    [change([{ kind: "add-voter", replica: fresh }, { kind: "remove", replica: 3 }], [fresh])]],
   ["the learner has caught up", { record: underWay, group: { learners: [fresh] } },
     [change([{ kind: "add-voter", replica: fresh }, { kind: "remove", replica: 3 }], [fresh])]],
   ["the one to be replaced leads", { record: underWay, group: { learners: [fresh] }, leader: 3 },

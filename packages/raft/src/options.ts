@@ -14,6 +14,10 @@ export interface RaftOptions {
   readonly heartbeatTicks: number;
   /** Bytes of entry data in one append message. At least one entry is always sent. */
   readonly appendBytesMax: number;
+  /** Bytes of entry data in a probe, which the follower may reject. A larger entry waits for the response. */
+  readonly probeBytesMax: number;
+  /** Returns whether another append of committed entries may go to a replica now. If absent, it always may. */
+  readonly admitsBacklog?: ((to: ReplicaId) => boolean) | undefined;
   /** The limit on appends in flight to one follower, by count and by bytes, before the leader waits for a response. */
   readonly inflightAppendsMax: number;
   readonly inflightBytesMax: number;
@@ -29,6 +33,7 @@ export const defaultRaftOptions = {
   electionTimeoutTicks: 10,
   heartbeatTicks: 2,
   appendBytesMax: 1 << 20,
+  probeBytesMax: 4 << 10,
   inflightAppendsMax: 256,
   inflightBytesMax: 8 << 20,
   committedBytesPerReadyMax: 8 << 20,

@@ -36,6 +36,7 @@ import type { RaftOptions } from "./options.ts";
 import { propose, proposeConfigChange } from "./propose.ts";
 import { ReadyBuilder } from "./ready-builder.ts";
 import { registerRead } from "./replication/commit.ts";
+import { restoreSnapshot } from "./replication/follower.ts";
 import type { ProgressState } from "./replication/progress.ts";
 import { step } from "./step.ts";
 import { leaderUnreachable, tick } from "./tick.ts";
@@ -49,6 +50,7 @@ import {
   type Ready,
   type ReplicaId,
   type Role,
+  type SnapshotMeta,
 } from "./types.ts";
 
 /** Another replica's replication progress, as its leader knows it. */
@@ -214,6 +216,17 @@ export class Raft {
     progress.becomeProbe();
     // Its response, or the response to the next heartbeat, resumes replication.
     progress.pause();
+  }
+
+  /** Does for an empty replica what a `snapshot` message does, if that message's term ended during the transfer. */
+  restoreSnapshot(snapshot: SnapshotMeta): void {
+    restoreSnapshot(this.#core, snapshot);
+  }
+
+  /** Returns the bytes of entries that a replica has not acknowledged yet; 0 if it has stopped responding. */
+  inflightBytesTo(replica: ReplicaId): number {
+    const progress = this.#core.progress.get(replica);
+    return progress?.recentlyActive === true ? progress.inflights.bytes : 0;
   }
 
   hasReady(): boolean {

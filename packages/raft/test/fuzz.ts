@@ -441,5 +441,6 @@ function randomLimits(random: Random): ReplicaLimits {
     committedBytesPerReadyMax: random.pick([1, 80, 10_000]),
     uncommittedBytesMax: random.pick([100, 10_000]),
     pendingReadsMax: random.pick([2, 100]),
+    probeBytesMax: random.split("probes").pick([1, 1000]),
   };
 }

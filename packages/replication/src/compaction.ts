@@ -1,41 +1,30 @@
 // Truncates the log of each Raft group, so that it does not grow forever. An entry may be deleted once its effect is
 // durable in the storage engine and no other replica needs it to catch up:
 //
-//   truncate at min(durable applied index, slowest replica's match (leader), snapshots being sent) - a tail
+//   truncate at min(durable applied index, what log-retention.ts keeps for other members) - a tail
 //
 // The replication host runs it every few seconds. It flushes the engine first when the last flush was long ago, because
 // only a flush makes effects durable. Once much was applied since the last flush, it does both immediately.
 //
-// Every replica decides this alone, because the entries that it keeps matter only while it leads. A replica that stays
-// behind for long does not hold the log forever: above a limit of entries or bytes, which is lower where a node has
-// many groups, only durability and snapshots count. A group that has been idle and matched everywhere keeps no tail, so
-// that old log files become free.
-//
-// A follower does not know the others' progress, but may lead when one of them returns. It therefore keeps its log,
-// within the same limits, while a member's node is absent.
+// A group that has been idle keeps no tail, so that old log files become free.
 import { assert } from "@azimuth/foundation/assert.ts";
 import { buggify } from "@azimuth/foundation/buggify.ts";
 import type { AppendPipeline } from "./append-pipeline.ts";
 import type { ApplyPipeline } from "./apply-pipeline.ts";
 import type { Flusher } from "./flusher.ts";
 import type { Group } from "./group.ts";
-import { membersOf } from "./group.ts";
-import type { Heartbeats } from "./heartbeats.ts";
-import { nodeOfReplica } from "./host-api.ts";
 import type { HostContext } from "./host-context.ts";
 import type { ReplicationLimits } from "./limits.ts";
+import { retainedIndexes } from "./log-retention.ts";
 
-/** The compaction periods that a node is given to catch up after its return. */
-const catchUpPeriods = 3;
+/** The size from which a log keeps no tail. Tails are outside the node's budget, so they must be small. */
+const tailLogBytesMax = 1 << 20;
 
 export class Compaction {
   readonly #context: HostContext;
   readonly #appends: AppendPipeline;
   readonly #applies: ApplyPipeline;
   readonly #flusher: Flusher;
-  readonly #heartbeats: Heartbeats;
-  /** When each node was last found silent or disconnected. */
-  readonly #absentAtByNode = new Map<number, number>();
   readonly #pinnedIndex: (group: Group) => number;
   /** Groups with a truncation in flight. Each has one at a time, so that it starts from the current log. */
   readonly #cutting = new Set<Group>();
@@ -43,14 +32,13 @@ export class Compaction {
 
   constructor(
     context: HostContext,
-    parts: { appends: AppendPipeline; applies: ApplyPipeline; flusher: Flusher; heartbeats: Heartbeats },
+    parts: { appends: AppendPipeline; applies: ApplyPipeline; flusher: Flusher },
     pinnedIndex: (group: Group) => number,
   ) {
     this.#context = context;
     this.#appends = parts.appends;
     this.#applies = parts.applies;
     this.#flusher = parts.flusher;
-    this.#heartbeats = parts.heartbeats;
     this.#pinnedIndex = pinnedIndex;
     this.#flushedAt = context.clock.now();
   }
@@ -80,13 +68,13 @@ export class Compaction {
 
   #cut(): void {
     const { groups, limits } = this.#context;
-    // While a node is down, all groups with a replica on it keep the entries that it lacks.
-    const logBytesMax = Math.min(limits.logBytesMax, limits.nodeLogBytesMax / groups.size);
-    const absent = this.#recentlyAbsent();
+    const retainedByGroup = retainedIndexes(this.#context, this.#pinnedIndex);
     for (const group of groups.values()) {
-      const awaitsMember = absent.size > 0
-        && [...membersOf(group.applied.config)].some((replica) => absent.has(nodeOfReplica(replica)));
-      const index = cutIndex(group, this.#pinnedIndex(group), { ...limits, logBytesMax }, awaitsMember);
+      const neededIndex = buggify("a log is cut without regard for slow replicas")
+        ? this.#pinnedIndex(group) + 1
+        : retainedByGroup.get(group) ?? Infinity;
+      if (group.leads) group.neededIndex = Math.min(neededIndex, group.raft.committed + 1);
+      const index = cutIndex(group, neededIndex, limits);
       group.appliedAtLastCheck = group.applied.index;
       if (index === undefined || this.#cutting.has(group)) continue;
       const term = group.log.term(index);
@@ -97,46 +85,15 @@ export class Compaction {
     }
     this.#appends.kick();
   }
-
-  #recentlyAbsent(): ReadonlySet<number> {
-    const { clock, limits: { electionTimeoutTicks, tickMs, compactionPeriodMs } } = this.#context;
-    const now = clock.now();
-    const silentSince = now - electionTimeoutTicks * tickMs;
-    for (const node of this.#heartbeats.peers()) {
-      if (!this.#heartbeats.hasRespondedSince(node, silentSince)) this.#absentAtByNode.set(node, now);
-    }
-    for (const [node, absentAt] of this.#absentAtByNode) {
-      if (now - absentAt > catchUpPeriods * compactionPeriodMs) this.#absentAtByNode.delete(node);
-    }
-    return new Set(this.#absentAtByNode.keys());
-  }
 }
 
 /** Returns the index up to which to truncate a group's log; undefined to leave it as it is. */
-export function cutIndex(
-  group: Group, pinned: number, limits: ReplicationLimits, awaitsMember = false,
-): number | undefined {
+export function cutIndex(group: Group, neededIndex: number, limits: ReplicationLimits): number | undefined {
   if (!group.initialised) return undefined;
-  const log = group.log;
-  const first = log.firstIndex();
-  const durable = Math.min(group.durableApplied, log.lastIndex(), pinned);
-  const excessive = log.lastIndex() - first >= limits.logEntriesMax || log.bytes >= limits.logBytesMax
-    || buggify("a log is cut without regard for slow replicas");
-  if (awaitsMember && !group.leads && !excessive) return undefined;
+  const { log } = group;
+  const unneeded = Math.min(group.durableApplied, log.lastIndex(), neededIndex - 1);
   const idle = group.appliedAtLastCheck === log.lastIndex();
-  const needed = excessive ? durable : Math.min(durable, slowestMatch(group));
-  // A tail of at most half the limits, so that a forced truncation gains something.
-  const cut = idle || log.bytes >= limits.logBytesMax
-    ? needed
-    : needed - Math.min(limits.logTailEntries, Math.floor(limits.logEntriesMax / 2));
-  return cut >= first ? cut : undefined;
-}
-
-function slowestMatch(group: Group): number {
-  if (!group.leads) return Infinity;
-  let slowest = Infinity;
-  for (const { replica, match } of group.raft.progress()) {
-    if (replica !== group.replica) slowest = Math.min(slowest, match);
-  }
-  return slowest;
+  const tail = Math.min(limits.logTailEntries, Math.floor(limits.retainedEntriesMin / 2));
+  const cut = idle || log.bytes >= tailLogBytesMax ? unneeded : unneeded - tail;
+  return cut >= log.firstIndex() ? cut : undefined;
 }

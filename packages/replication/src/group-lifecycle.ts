@@ -290,5 +290,12 @@ export class GroupLifecycle {
 export function raftOptionsOf(context: HostContext, replica: ReplicaId, group: number): RaftOptions {
   const { electionTimeoutTicks, electionJitterTicks, heartbeatTicks } = context.limits;
   const random = context.random.split(`group-${group}-${context.random.integer(2 ** 31)}`);
-  return { ...defaultRaftOptions, id: replica, random, electionTimeoutTicks, electionJitterTicks, heartbeatTicks };
+  const admitsBacklog = (to: ReplicaId): boolean => {
+    const running = context.groups.get(group);
+    return running !== undefined && context.catchUpWindow.admits(running, to);
+  };
+  return {
+    ...defaultRaftOptions, id: replica, random, electionTimeoutTicks, electionJitterTicks, heartbeatTicks,
+    admitsBacklog,
+  };
 }

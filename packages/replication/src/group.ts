@@ -12,6 +12,7 @@ import type { ConfigState, Entry, HardState, ReplicaId, Role } from "@azimuth/ra
 import type { AppliedState } from "@azimuth/storage/keys/applied-key.ts";
 import type { GroupLog } from "@azimuth/storage/log-store.ts";
 import type { GroupStatus } from "./host-api.ts";
+import type { HealingMember } from "./log-retention.ts";
 import { PendingReads } from "./pending-reads.ts";
 import { ProposalWaiters } from "./proposal-waiters.ts";
 import type { StateMachine } from "./state-machine.ts";
@@ -75,6 +76,17 @@ export class Group {
   /** The applied index at compaction's last check of this group. */
   appliedAtLastCheck = 0;
 
+  /** The first entry that the leader keeps for a member (log-retention.ts); 0 until a leader has said so. */
+  neededIndex = 0;
+  /** The entry after the snapshot that this replica receives, until the leader has continued its log; otherwise 0. */
+  indexAfterCopy = 0;
+  readonly healingByReplica = new Map<ReplicaId, HealingMember>();
+  /** Should this follower become the leader, the time until which it assumes that a member is healing. */
+  healingUntil = 0;
+  /** The commit indexes at the last two calls of `sampleCommit`. A member that has the earlier one keeps up. */
+  earlierCommit: number;
+  #sampledCommit: number;
+
   /** Whether the group is idle and no longer ticked (quiescence.ts). */
   quiet = false;
   idleTicks = 0;
@@ -94,6 +106,12 @@ export class Group {
     this.storedCommit = log.hardState.commit;
     this.#committedAtStart = log.hardState.commit;
     this.#configBefore = applied.config;
+    this.earlierCommit = this.#sampledCommit = raft.committed;
+  }
+
+  sampleCommit(): void {
+    this.earlierCommit = this.#sampledCommit;
+    this.#sampledCommit = this.raft.committed;
   }
 
   get leads(): boolean {
@@ -163,7 +181,9 @@ export class Group {
       replaying: this.replaying,
       // Not Raft's own configuration: Raft has a new one before the entries up to it are visible in the engine.
       config: this.settledConfig,
-      progress: raft.role === "leader" ? raft.progress() : [],
+      progress: raft.progress().map((other) =>
+        (other.match > 0 && other.match < raft.committed ? { ...other, keepsUp: other.match >= this.earlierCommit }
+          : other)),
     };
   }
 }

@@ -122,16 +122,18 @@ export class Heartbeats {
 }
 
 /** Converts a Raft heartbeat or its response to the compact form that is batched; `messageOf` is the inverse. */
-export function beatOf(group: number, message: Message): Heartbeat {
+export function beatOf(group: Group, message: Message): Heartbeat {
+  const response = message.type === "heartbeat-response";
   return {
-    group,
+    group: group.id,
     from: message.from,
     to: message.to,
     term: message.term,
     commit: message.commit,
     readPosition: message.readPosition,
-    response: message.type === "heartbeat-response",
+    response,
     quiesce: false,
+    neededIndex: response ? group.indexAfterCopy : group.neededIndex,
   };
 }
 
@@ -142,5 +144,6 @@ export function messageOf(beat: Heartbeat): Message {
 
 export function quiesceBeat(group: Group, to: ReplicaId): Heartbeat {
   const { id: from, term, committed: commit } = group.raft;
-  return { group: group.id, from, to, term, commit, readPosition: 0, response: false, quiesce: true };
+  const { neededIndex } = group;
+  return { group: group.id, from, to, term, commit, readPosition: 0, response: false, quiesce: true, neededIndex };
 }

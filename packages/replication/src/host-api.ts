@@ -2,6 +2,7 @@
 // (replication-host.ts). Partitions and the control plane propose and read through it, and status reports use its
 // description of a replica. It also defines how a replica's id holds the number of its node.
 import type { Span } from "@azimuth/foundation/tracing/tracer.ts";
+import type { ProgressState } from "@azimuth/raft/replication/progress.ts";
 import type { ConfigChange, ConfigState, ReplicaId, Role } from "@azimuth/raft/types.ts";
 import type { StateMachine } from "./state-machine.ts";
 
@@ -54,7 +55,17 @@ export interface GroupStatus extends ReplicaStatus {
   readonly config: ConfigState;
   /** Raft's election timer, which the lab draws. A closed replica has none. */
   readonly ticksToElection?: number;
+  /** Absent unless the replica is catching up. */
+  readonly healing?: Healing;
 }
+
+/** The progress of a catch-up. `remainingMs` is an estimate for this source alone; null means unknown. */
+export type Healing =
+  | {
+    readonly source: "snapshot"; readonly copiedBytes: number; readonly totalBytes: number | null;
+    readonly remainingMs: number | null;
+  }
+  | { readonly source: "log"; readonly remainingEntries: number; readonly remainingMs: number | null };
 
 export interface ReplicaProgress {
   readonly replica: ReplicaId;
@@ -62,6 +73,9 @@ export interface ReplicaProgress {
   readonly active: boolean;
   /** True if it is inactive only because it has had no time to respond to a new leader. */
   readonly isAwaited?: boolean;
+  readonly state?: ProgressState;
+  /** If it is known to lack committed entries: whether all of them are from the last second or two. */
+  readonly keepsUp?: boolean;
 }
 
 export interface Election {

@@ -6,6 +6,7 @@ import type { Random } from "@azimuth/foundation/random.ts";
 import type { WireMessage } from "@azimuth/rpc/messages.ts";
 import type { Engine } from "@azimuth/storage/engine.ts";
 import type { LogStore } from "@azimuth/storage/log-store.ts";
+import type { CatchUpWindow } from "./catch-up-window.ts";
 import type { Group } from "./group.ts";
 import type { HealthMonitor } from "./health/health-monitor.ts";
 import type { ReplicationLimits } from "./limits.ts";
@@ -23,6 +24,7 @@ export interface HostCounters {
   snapshotsSent: number;
   snapshotsReceived: number;
   snapshotsFailed: number;
+  snapshotBytesReceived: number;
   flushes: number;
   compactions: number;
 }
@@ -48,6 +50,11 @@ export interface HostContext {
    * them by chunks without pairs, each of which counts as `snapshotChunkBytes`.
    */
   readonly declaredBytesOf?: ((group: number) => number) | undefined;
+  /** Returns the approximate size of a group's snapshot, with its declared bytes. */
+  snapshotBytesOf(group: number): number;
+  /** Returns the free disk space above the node's reserve; undefined if it is unknown. */
+  readonly spareBytes?: (() => number | undefined) | undefined;
+  readonly catchUpWindow: CatchUpWindow;
   readonly groups: Map<number, Group>;
   readonly counters: HostCounters;
   /** Absent if nothing is traced. */
@@ -76,6 +83,7 @@ export function newCounters(): HostCounters {
     snapshotsSent: 0,
     snapshotsReceived: 0,
     snapshotsFailed: 0,
+    snapshotBytesReceived: 0,
     flushes: 0,
     compactions: 0,
   };

@@ -38,7 +38,7 @@ export interface ReplicationLimits {
   readonly snapshotSendsMax: number;
   readonly snapshotReceivesMax: number;
   readonly snapshotBytesPerSecond: number;
-  /** A stream without progress for this long is aborted. */
+  /** A stream without progress for this long is aborted; a long one gets more time (snapshot-progress.ts). */
   readonly snapshotTimeoutMs: number;
   /** The pause before a failed snapshot is retried. */
   readonly snapshotRetryMs: number;
@@ -49,11 +49,15 @@ export interface ReplicationLimits {
   readonly flushAfterMs: number;
   /** Entries kept behind the durable applied index, so that a short absence is caught up from the log. */
   readonly logTailEntries: number;
-  /** Above either, the log is truncated even if a replica still needs it: that replica will get a snapshot. */
-  readonly logEntriesMax: number;
-  readonly logBytesMax: number;
-  /** The limit on the logs of all groups of a node together; each group gets an equal share. */
+  /** Below both, a member's backlog is kept even if a snapshot would be cheaper (log-retention.ts). */
+  readonly retainedEntriesMin: number;
+  readonly retainedBytesMin: number;
+  /** The limit on the backlogs of all groups together, on a node that cannot measure its free space. */
   readonly nodeLogBytesMax: number;
+  /** The limit on their entries, each of which takes about 100 bytes of memory. */
+  readonly nodeLogEntriesMax: number;
+  /** Bytes of committed entries in flight to one node: half of the queue at which the transport drops them. */
+  readonly catchUpWindowBytes: number;
 }
 
 export const defaultReplicationLimits: ReplicationLimits = {
@@ -84,9 +88,11 @@ export const defaultReplicationLimits: ReplicationLimits = {
   flushAfterBytes: 24 << 20,
   flushAfterMs: 60_000,
   logTailEntries: 1000,
-  logEntriesMax: 100_000,
-  logBytesMax: 64 << 20,
+  retainedEntriesMin: 100_000,
+  retainedBytesMin: 64 << 20,
   nodeLogBytesMax: 1 << 30,
+  nodeLogEntriesMax: 3_000_000,
+  catchUpWindowBytes: 16 << 20,
 };
 
 /** Returns the shortest time for which a follower waits for its leader. */

@@ -2,11 +2,12 @@
 // only observes, and the host calls it only on ticks and in rare states, never for a write to a healthy group.
 //
 // A catch-up begins when a leader's message shows that entries were committed which this replica's log lacks. It ends
-// when the replica has applied all such entries.
+// when the replica has applied all such entries. A snapshot alone does not end it, because more may have been
+// committed during the transfer.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { noReplica, type Ready, type ReplicaId } from "@azimuth/raft/types.ts";
 import type { Group } from "./group.ts";
-import type { CatchUp, Election, ReplicaEvents } from "./host-api.ts";
+import type { CatchUp, Election, Healing, ReplicaEvents } from "./host-api.ts";
 
 /** What a replica has seen since it last had a leader. */
 interface Leadership {
@@ -23,6 +24,8 @@ interface Backlog {
   readonly from: number;
   through: number;
   bySnapshot: boolean;
+  /** The most entries that the replica has lacked since it has had a state, from which its rate is measured. */
+  peak?: { readonly entries: number; readonly at: number } | undefined;
 }
 
 /** The last index of a group that has never had a leader. */
@@ -76,14 +79,30 @@ export class ReplicaObserver {
 
   /** Notes that a leader has committed the entries through `index`, which the replica lacks. */
   lacks(group: Group, index: number, source: "log" | "snapshot"): void {
-    const backlog = this.#backlogByGroup.get(group) ?? {
+    const backlog: Backlog = this.#backlogByGroup.get(group) ?? {
       cause: this.#catchUpCause(group), since: this.#clock.now(), through: index, bySnapshot: false,
       // A snapshot may replace a longer log, whose end was never committed.
       from: group.raft.lastIndex < index ? group.raft.lastIndex : group.raft.committed,
     };
     backlog.through = Math.max(backlog.through, index);
     backlog.bySnapshot ||= source === "snapshot";
+    const entries = backlog.through - group.applied.index;
+    if (source === "snapshot" || group.applied.index === 0) backlog.peak = undefined;
+    else if (entries > (backlog.peak?.entries ?? 0)) backlog.peak = { entries, at: this.#clock.now() };
     this.#backlogByGroup.set(group, backlog);
+  }
+
+  /** Returns the progress of a catch-up from the log, unless it is one of the short ones of a healthy group. */
+  healingOf(group: Group): Healing | undefined {
+    const backlog = this.#backlogByGroup.get(group);
+    if (backlog?.peak === undefined || !group.initialised) return undefined;
+    const { since, through, peak } = backlog;
+    const now = this.#clock.now();
+    const remainingEntries = through - group.applied.index;
+    if (remainingEntries <= 0 || now - since < absenceMsMin) return undefined;
+    const gained = peak.entries - remainingEntries;
+    const remainingMs = gained > 0 ? Math.round((remainingEntries * (now - peak.at)) / gained) : null;
+    return { source: "log", remainingEntries, remainingMs };
   }
 
   /** Reports the catch-ups that have ended. */
@@ -92,7 +111,7 @@ export class ReplicaObserver {
     if (now - this.#tickedAt >= absenceMsMin) this.#resumedAt = now;
     this.#tickedAt = now;
     for (const [group, { cause, since, from, through, bySnapshot }] of this.#backlogByGroup) {
-      if (!group.closed && (!group.initialised || group.applied.index < through)) continue;
+      if (!group.closed && (!group.initialised || group.indexAfterCopy > 0 || group.applied.index < through)) continue;
       this.#backlogByGroup.delete(group);
       const [entries, durationMs] = [through - from, Math.round(now - since)];
       const isNotable = bySnapshot || entries >= entriesMinByCause[cause] || durationMs >= absenceMsMin;

@@ -24,6 +24,7 @@ import type { Engine } from "@azimuth/storage/engine.ts";
 import type { LogStore } from "@azimuth/storage/log-store.ts";
 import { AppendPipeline } from "./append-pipeline.ts";
 import { ApplyPipeline } from "./apply-pipeline.ts";
+import { CatchUpWindow } from "./catch-up-window.ts";
 import { Compaction } from "./compaction.ts";
 import { maybeFailOver } from "./failover.ts";
 import { Flusher } from "./flusher.ts";
@@ -52,6 +53,8 @@ import { Turn } from "./turn.ts";
 
 /** The first pause before an initial member of a new group campaigns again. */
 const founderPauseMsMin = 2;
+/** A member keeps up while it is at most one or two of these periods behind. */
+const commitSampleMs = 1000;
 
 export interface ReplicationHostOptions {
   /** Number of this node; every replica id it is given must belong to it. */
@@ -65,6 +68,9 @@ export interface ReplicationHostOptions {
   readonly send: (toNode: number, message: WireMessage) => void;
   readonly limits?: Partial<ReplicationLimits>;
   readonly declaredBytesOf?: HostContext["declaredBytesOf"];
+  /** Returns the approximate size of a group's state. */
+  readonly bytesOf?: (group: number) => number;
+  readonly spareBytes?: HostContext["spareBytes"];
   /** Absent if nothing is traced. */
   readonly tracing?: ReplicationTracing | undefined;
   /** Absent if no events are recorded. */
@@ -146,6 +152,9 @@ class Host implements NodeReplicationHost {
     const context: HostContext = {
       node, clock, random, log, engine, logStore, send, limits, health,
       declaredBytesOf: options.declaredBytesOf,
+      snapshotBytesOf: (group) => (options.bytesOf?.(group) ?? 0) + (options.declaredBytesOf?.(group) ?? 0),
+      spareBytes: options.spareBytes,
+      catchUpWindow: new CatchUpWindow(limits.catchUpWindowBytes),
       groups: new Map(),
       counters: newCounters(),
       listener: options.listener,
@@ -163,6 +172,7 @@ class Host implements NodeReplicationHost {
       appends, applies, flusher,
       released: (group) => {
         this.#receiver.forget(group);
+        context.catchUpWindow.forget(group);
         this.#sender.sweep();
       },
     });
@@ -173,7 +183,7 @@ class Host implements NodeReplicationHost {
       load: (group, loaded) => lifecycle.load(group, loaded),
     });
     const pinnedIndex = (group: Group): number => sender.pinnedIndex(group);
-    this.#compaction = new Compaction(context, { appends, applies, flusher, heartbeats }, pinnedIndex);
+    this.#compaction = new Compaction(context, { appends, applies, flusher }, pinnedIndex);
     this.#turn = new Turn(context, { appends, applies, heartbeats, sender, receiver });
     this.#eviction = health && new LeaderEviction(context, health, (group, to) => this.#requestTransfer(group, to));
     this.#healthListener = options.health;
@@ -245,8 +255,11 @@ class Host implements NodeReplicationHost {
     if (group !== undefined && !this.#hasHealthierSuccessor(group, to)) this.#requestTransfer(group, to);
   }
 
-  status(group: number): GroupStatus | undefined {
-    return this.#context.groups.get(group)?.status() ?? this.#lifecycle.statusOfAbsent(group);
+  status(id: number): GroupStatus | undefined {
+    const group = this.#context.groups.get(id);
+    if (group === undefined) return this.#lifecycle.statusOfAbsent(id);
+    const healing = this.#receiver.healingOf(group) ?? this.#context.observer?.healingOf(group);
+    return healing === undefined ? group.status() : { ...group.status(), healing };
   }
 
   groups(): readonly number[] {
@@ -446,7 +459,9 @@ class Host implements NodeReplicationHost {
         if (group.quiet && !group.leads) this.#leaderNodeLost(node, group);
       }
     }
+    const samplesCommits = this.#ticks % Math.ceil(commitSampleMs / this.#context.limits.tickMs) === 0;
     for (const group of this.#context.groups.values()) {
+      if (samplesCommits) group.sampleCommit();
       if (group.quiet || group.resetting) continue;
       group.waiters.tick();
       if (maybeQuiesce(this.#context, this.#heartbeats, group)) continue;

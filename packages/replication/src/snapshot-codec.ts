@@ -8,6 +8,10 @@ import type { KeyValue } from "@azimuth/storage/engine.ts";
 export interface SnapshotHeader extends SnapshotMeta {
   /** The range that the state covers, in a form that the state machine defines; empty if that never changes. */
   readonly extent: string;
+  /** The approximate bytes of its values. A node of 0.7 sends neither this nor the next member. */
+  readonly bytes?: number;
+  /** The sender's first log index, if the receiver has acknowledged nothing from there on. */
+  readonly firstIndex?: number;
 }
 
 export function encodeSnapshotHeader(header: SnapshotHeader): Uint8Array {
@@ -21,7 +25,8 @@ export function decodeSnapshotHeader(bytes: Uint8Array): SnapshotHeader | undefi
     const meta = decodeShaped<SnapshotHeader>(bytes, shape);
     const lists = { voters: "list", votersOutgoing: "list", learners: "list", learnersNext: "list" } as const;
     expectShape(meta.config, { ...lists, autoLeave: "boolean" });
-    return meta;
+    const { bytes: size = 0, firstIndex = 0 } = meta;
+    return Number.isFinite(size) && Number.isFinite(firstIndex) ? meta : undefined;
   } catch (error) {
     if (error instanceof MalformedBody) return undefined;
     throw error;

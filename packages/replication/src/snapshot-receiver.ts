@@ -11,6 +11,8 @@
 // everything committed before. Entries that this replica had beyond it were never committed. Nor can its vote elect a
 // candidate that lacks the entry, since every majority has a member of that quorum, which rejects it. A crash in
 // between leaves an empty replica that gets another snapshot.
+//
+// A transfer continues across elections, and other leaders' snapshots are rejected while it advances.
 import { assert } from "@azimuth/foundation/assert.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
 import { blankMessage } from "@azimuth/raft/core.ts";
@@ -25,17 +27,19 @@ import type { ApplyPipeline } from "./apply-pipeline.ts";
 import type { Flusher } from "./flusher.ts";
 import type { Group } from "./group.ts";
 import { raftOptionsOf } from "./group-lifecycle.ts";
-import { nodeOfReplica } from "./host-api.ts";
+import { nodeOfReplica, type Healing } from "./host-api.ts";
 import type { HostContext } from "./host-context.ts";
 import { isPlausible } from "./plausible.ts";
 import { checksumOf, decodeSnapshotHeader } from "./snapshot-codec.ts";
+import { SnapshotProgress } from "./snapshot-progress.ts";
 
 interface Receiving {
   readonly group: Group;
   readonly header: SnapshotChunkMessage;
   readonly meta: SnapshotMeta;
   nextSequence: number;
-  progressAt: number;
+  readonly expectedBytes: number;
+  readonly progress: SnapshotProgress;
   /** Whether everything is written and flushed, and Raft was asked to make it the log's start. */
   installing: boolean;
 }
@@ -76,12 +80,16 @@ export class SnapshotReceiver {
 
   /** Aborts transfers that have stalled or whose sender's node is down. */
   sweep(nodeGone?: number): void {
-    const oldest = this.#context.clock.now() - this.#context.limits.snapshotTimeoutMs;
     for (const receiving of [...this.#byGroup.values()]) {
       if (receiving.installing || receiving.group.resetting) continue;
       const gone = nodeOfReplica(receiving.header.from) === nodeGone;
-      if (gone || receiving.progressAt < oldest) this.#abort(receiving);
+      if (gone || receiving.progress.hasStalled(this.#context.limits.snapshotTimeoutMs)) this.#abort(receiving);
     }
+  }
+
+  healingOf(group: Group): Healing | undefined {
+    const receiving = this.#byGroup.get(group.id);
+    return receiving?.progress.status(receiving.expectedBytes);
   }
 
   forget(group: Group): void {
@@ -91,7 +99,7 @@ export class SnapshotReceiver {
   #header(group: Group, message: SnapshotChunkMessage): void {
     const earlier = this.#byGroup.get(group.id);
     if (earlier !== undefined) {
-      if (earlier.installing || group.resetting) return this.#reply(message, "refused");
+      if (group.resetting || !this.#mayReplace(earlier, message)) return this.#reply(message, "refused");
       this.#abort(earlier);
     }
     const full = this.#byGroup.size >= this.#context.limits.snapshotReceivesMax;
@@ -102,7 +110,7 @@ export class SnapshotReceiver {
     const { raft } = group;
     const header = decodeSnapshotHeader(message.meta);
     if (header === undefined) return this.#reply(message, "refused");
-    const { extent, ...meta } = header;
+    const { extent, bytes: expectedBytes = 0, firstIndex = Infinity, ...meta } = header;
     // A leader that has not applied all of its log may offer a state that overlaps a range that another group now owns.
     if (!group.machine.mayReceive(extent)) return this.#reply(message, "refused");
     if (!isPlausible(nodeOfReplica(message.from), snapshotMessage(message, meta), raft)) {
@@ -122,12 +130,19 @@ export class SnapshotReceiver {
         return this.#reply(message, "installed");
       }
     }
+    if (group.initialised && raft.committed + 1 >= firstIndex) {
+      // The leader's log continues this one, but it did not know that. Raft responds to this with its commit index.
+      raft.step({ ...blankMessage, type: "append", from: message.from, to: message.to, term: message.term });
+      this.#context.touch(group);
+      return this.#reply(message, "refused");
+    }
     const receiving: Receiving = {
       group,
       header: message,
       meta,
       nextSequence: 1,
-      progressAt: this.#context.clock.now(),
+      expectedBytes,
+      progress: new SnapshotProgress(this.#context.clock),
       installing: false,
     };
     this.#context.observer?.lacks(group, meta.index, "snapshot");
@@ -136,11 +151,18 @@ export class SnapshotReceiver {
     this.#emptyLog(receiving);
   }
 
+  /** A transfer gives way if its sender has begun another, or has been silent for longer than it is worth. */
+  #mayReplace({ installing, header, progress }: Receiving, message: SnapshotChunkMessage): boolean {
+    const worthMs = Math.min(progress.activeMs, this.#context.limits.snapshotTimeoutMs);
+    return !installing && (message.from === header.from || progress.silentMs > worthMs);
+  }
+
   #emptyLog(receiving: Receiving): void {
     const { group } = receiving;
     group.incarnation++;
     group.resetting = true;
     group.receiving = true;
+    group.indexAfterCopy = receiving.meta.index + 1;
     this.#parts.applies.forget(group);
     group.heldHardState = undefined;
     group.waiters.abandon();
@@ -188,15 +210,19 @@ export class SnapshotReceiver {
   }
 
   #content(receiving: Receiving, message: SnapshotChunkMessage): void {
-    const { group, header, meta } = receiving;
+    const { group, meta } = receiving;
     const intact = checksumOf(message.pairs) === message.checksum;
-    const expected = message.sequence === receiving.nextSequence && group.raft.term <= header.term;
+    const expected = message.sequence === receiving.nextSequence;
     if (!intact || !expected || receiving.installing) {
       if (!receiving.installing) this.#abort(receiving);
       return this.#reply(message, "refused");
     }
     receiving.nextSequence++;
-    receiving.progressAt = this.#context.clock.now();
+    const isDeclared = message.pairs.length === 0 && !message.last;
+    let bytes = isDeclared ? this.#context.limits.snapshotChunkBytes : 0;
+    for (const { value } of message.pairs) bytes += value.length;
+    receiving.progress.advance(bytes);
+    this.#context.counters.snapshotBytesReceived += bytes;
     const operations: WriteOperation[] = message.pairs.map(({ key, value }) => ({ kind: "put", key, value }));
     if (message.last) {
       receiving.installing = true;
@@ -206,18 +232,14 @@ export class SnapshotReceiver {
       if (!this.#isCurrent(receiving)) return;
       if (!message.last) return this.#reply(message, "continue");
       this.#parts.flusher.flush(() => {
-        if (this.#isCurrent(receiving)) this.#install(receiving, message);
+        if (this.#isCurrent(receiving)) this.#install(receiving);
       });
     });
   }
 
-  #install(receiving: Receiving, last: SnapshotChunkMessage): void {
-    const { group, header, meta } = receiving;
-    if (group.raft.term > header.term) {
-      this.#abort(receiving);
-      return this.#reply(last, "refused");
-    }
-    group.raft.step(snapshotMessage(header, meta));
+  #install({ group, header, meta }: Receiving): void {
+    if (group.raft.term > header.term) group.raft.restoreSnapshot(meta);
+    else group.raft.step(snapshotMessage(header, meta));
     this.#context.touch(group);
   }
 
@@ -238,6 +260,7 @@ export class SnapshotReceiver {
   #abort(receiving: Receiving): void {
     probe("a snapshot was not received to its end");
     receiving.group.receiving = false;
+    receiving.group.indexAfterCopy = 0;
     this.#byGroup.delete(receiving.group.id);
     this.#context.log.info("incoming snapshot aborted", {
       group: receiving.group.id,

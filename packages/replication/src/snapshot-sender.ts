@@ -4,9 +4,9 @@
 //
 // The state is a snapshot of the storage engine; its index, term and configuration are read from the record of the
 // applied index within that same snapshot, so they belong together by construction. At most `snapshotSendsMax` streams
-// per node, bounded in rate. While a stream runs, the log is not truncated above its index, or the receiver would need
-// the next snapshot immediately. A failure is reported to Raft after a pause: until then Raft considers the snapshot in
-// flight and sends none.
+// per node, bounded in rate. The entries that follow a snapshot are kept for its receiver (log-retention.ts). A stream
+// that the receiver has accepted continues when its sender stops leading. A failure is reported to Raft after a pause:
+// until then Raft considers the snapshot in flight and sends none.
 import { buggify } from "@azimuth/foundation/buggify.ts";
 import type { Message, ReplicaId } from "@azimuth/raft/types.ts";
 import type { SnapshotReplyMessage } from "@azimuth/rpc/messages.ts";
@@ -15,7 +15,9 @@ import { appliedKey, decodeAppliedState } from "@azimuth/storage/keys/applied-ke
 import { type Group, membersOf } from "./group.ts";
 import { nodeOfReplica } from "./host-api.ts";
 import type { HostContext } from "./host-context.ts";
+import { noteCopy } from "./log-retention.ts";
 import { checksumOf, encodeSnapshotHeader, type SnapshotHeader } from "./snapshot-codec.ts";
+import { SnapshotProgress } from "./snapshot-progress.ts";
 import type { KeyRange } from "./state-machine.ts";
 
 interface Stream {
@@ -38,7 +40,7 @@ interface Stream {
   isReadingState: boolean;
   complete: boolean;
   closed: boolean;
-  progressAt: number;
+  readonly progress: SnapshotProgress;
 }
 
 export class SnapshotSender {
@@ -84,7 +86,7 @@ export class SnapshotSender {
       isReadingState: false,
       complete: false,
       closed: false,
-      progressAt: this.#context.clock.now(),
+      progress: new SnapshotProgress(this.#context.clock),
     };
     this.#streams.set(stream.id, stream);
     stream.engine.get([appliedKey(group.id)], ([value]) => {
@@ -100,7 +102,10 @@ export class SnapshotSender {
         stream.waiting = false;
         stream.isReadingState = false;
         if (stream.closed) return stream.engine.close();
-        stream.header = { ...meta, extent };
+        const firstIndex = group.log.firstIndex();
+        const isWithinLog = group.raft.progress().some((one) => one.replica === stream.to && one.match >= firstIndex);
+        const bytes = this.#context.snapshotBytesOf(group.id);
+        stream.header = { ...meta, extent, bytes, ...(!isWithinLog && { firstIndex }) };
         stream.ranges = [...ranges];
         this.#sendChunk(stream, [], false);
       });
@@ -110,21 +115,23 @@ export class SnapshotSender {
   reply(message: SnapshotReplyMessage): void {
     const stream = this.#streams.get(message.stream);
     if (stream === undefined || stream.group.id !== message.group || stream.to !== message.from) return;
-    stream.progressAt = this.#context.clock.now();
+    stream.progress.advance();
     if (message.status === "refused") return this.#finish(stream, false);
     if (message.status === "installed") return this.#finish(stream, true);
+    noteCopy(this.#context, stream.group, { replica: stream.to, neededIndex: (stream.header?.index ?? 0) + 1 });
     stream.acknowledged = Math.max(stream.acknowledged, message.sequence);
     this.#pump(stream);
   }
 
-  /** Aborts streams that have stalled, whose group changed leader, or whose receiver's node is down. */
+  /** Aborts streams that have stalled, that the log no longer continues, or whose receiver's node is down. */
   sweep(nodeGone?: number): void {
-    const oldest = this.#context.clock.now() - this.#context.limits.snapshotTimeoutMs;
     for (const stream of [...this.#streams.values()]) {
       const { group } = stream;
       const leads = group.leads && group.raft.term === stream.term;
       const gone = nodeOfReplica(stream.to) === nodeGone;
-      const isDue = group.incarnation !== stream.incarnation || !leads || gone || stream.progressAt < oldest;
+      const isUseless = stream.acknowledged < 0 ? !leads : (stream.header?.index ?? 0) + 1 < group.log.firstIndex();
+      const isDue = group.incarnation !== stream.incarnation || isUseless || gone
+        || stream.progress.hasStalled(this.#context.limits.snapshotTimeoutMs);
       if (isDue || buggify("a snapshot is given up half-way")) {
         this.#finish(stream, false);
       }

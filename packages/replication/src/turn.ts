@@ -18,6 +18,7 @@ import type { Group } from "./group.ts";
 import { beatOf, messageOf, type Heartbeats } from "./heartbeats.ts";
 import { nodeOfReplica } from "./host-api.ts";
 import type { HostContext } from "./host-context.ts";
+import { noteCopy } from "./log-retention.ts";
 import { isPlausible, isPlausibleBeat } from "./plausible.ts";
 import { followsIntoQuiet, sleepsThrough } from "./quiescence.ts";
 import type { SnapshotReceiver } from "./snapshot-receiver.ts";
@@ -131,6 +132,8 @@ export class Turn {
    */
   #withinLog(group: Group, message: Message): Message {
     const { lastIndex } = group.raft;
+    // The leader has continued its log after the snapshot, and has said how far that log is committed.
+    if (message.type === "append" && message.commit > 0 && lastIndex > 0) group.indexAfterCopy = 0;
     if (message.commit <= lastIndex) return message;
     if (message.type === "append") this.#context.observer?.lacks(group, message.commit, "log");
     return message.type === "heartbeat" && !group.initialised ? { ...message, commit: lastIndex } : message;
@@ -144,11 +147,16 @@ export class Turn {
     if (beat.quiesce && !beat.response) {
       if (followsIntoQuiet(group, beat)) {
         group.quiet = true;
+        group.indexAfterCopy = 0;
         return;
       }
       this.#rejectQuiesce(group, beat);
     }
     this.#step(fromNode, beat.group, messageOf(beat));
+    const { from: replica, neededIndex } = beat;
+    if (beat.term !== group.raft.term) return;
+    if (!beat.response) group.neededIndex = neededIndex;
+    else if (neededIndex > 0) noteCopy(this.#context, group, { replica, neededIndex });
   }
 
   #rejectQuiesce(group: Group, beat: Heartbeat): void {
@@ -162,6 +170,7 @@ export class Turn {
       readPosition: 0,
       response: true,
       quiesce: true,
+      neededIndex: 0,
     });
   }
 
@@ -212,7 +221,7 @@ export class Turn {
     switch (message.type) {
       case "heartbeat":
       case "heartbeat-response":
-        return this.#parts.heartbeats.add(beatOf(group.id, message));
+        return this.#parts.heartbeats.add(beatOf(group, message));
       case "snapshot":
         return this.#parts.sender.start(group, message);
       default:

@@ -14,7 +14,7 @@ const eagerCompaction: Partial<ReplicationLimits> = {
   compactionPeriodMs: 200,
   flushAfterBytes: 1,
   logTailEntries: 2,
-  logEntriesMax: 20,
+  retainedEntriesMin: 20,
   snapshotChunkBytes: 200,
 };
 

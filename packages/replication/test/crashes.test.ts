@@ -15,7 +15,7 @@ const limits: Partial<ReplicationLimits> = {
   compactionPeriodMs: 300,
   flushAfterBytes: 500,
   logTailEntries: 3,
-  logEntriesMax: 30,
+  retainedEntriesMin: 30,
   snapshotChunkBytes: 150,
   snapshotBytesPerSecond: 100_000,
   snapshotTimeoutMs: 1500,

@@ -38,7 +38,7 @@ test("a replica stays closed wherever in its log the damage is", () => {
 });
 
 test("a snapshot leaves nothing of what the replica held before", () => {
-  const limits = { compactionPeriodMs: 200, flushAfterBytes: 1, logTailEntries: 2, logEntriesMax: 20 };
+  const limits = { compactionPeriodMs: 200, flushAfterBytes: 1, logTailEntries: 2, retainedEntriesMin: 20 };
   const cluster = new TestCluster({ seed: 41, nodes: 3, limits });
   cluster.createGroup(7, [1, 2, 3]);
   const leader = cluster.awaitLeader(7);

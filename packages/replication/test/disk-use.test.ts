@@ -10,7 +10,7 @@ import { TestCluster } from "./test-cluster.ts";
 
 const limits = {
   compactionPeriodMs: 100, flushAfterBytes: 1 << 20, flushAfterMs: 1000, quietAfterTicks: 4,
-  logTailEntries: 20, logEntriesMax: 100, logBytesMax: 20_000,
+  logTailEntries: 20, retainedEntriesMin: 100, retainedBytesMin: 20_000,
 };
 const busy = 1;
 const entryBytes = 500;
@@ -60,7 +60,7 @@ test("the log of a node stays small under one-sided load, whatever other groups 
 test("the log of a node stays small while another node with a replica of every group is down", () => {
   const groups = Array.from({ length: 30 }, (_, each) => 10 + each);
   const cluster = new TestCluster({
-    seed: 61, nodes: 3, limits: { ...limits, logEntriesMax: 1000, logBytesMax: 50_000, nodeLogBytesMax: 100_000 },
+    seed: 61, nodes: 3, limits: { ...limits, retainedEntriesMin: 1000, retainedBytesMin: 50_000, nodeLogBytesMax: 100_000 },
   });
   for (const group of groups) cluster.createGroup(group, [1, 2, 3]);
   cluster.node(3).crash();

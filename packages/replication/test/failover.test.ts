@@ -88,7 +88,9 @@ test("a heartbeat that arrives together with the end of its connection does not 
   crashUnnoticed();
   cluster.clock.advance(5);
   for (const { host, number } of [one, other]) {
-    const beat = { group, from, to: replicaIdOf(1, number), term, commit, readPosition: 0, response: false, quiesce: false };
+    const beat = {
+      group, from, to: replicaIdOf(1, number), term, commit, readPosition: 0, response: false, quiesce: false, neededIndex: 0,
+    };
     host.handleMessage(leader.number, { kind: "heartbeats", beats: [beat] });
     host.peerDown(leader.number);
   }

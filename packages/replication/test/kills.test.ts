@@ -10,7 +10,7 @@ const limits: Partial<ReplicationLimits> = {
   compactionPeriodMs: 100,
   flushAfterBytes: 1,
   logTailEntries: 2,
-  logEntriesMax: 10,
+  retainedEntriesMin: 10,
   snapshotChunkBytes: 100,
   applyBatchEntriesMax: 1,
 };

@@ -14,7 +14,7 @@ const limits: Partial<ReplicationLimits> = {
   compactionPeriodMs: 300,
   flushAfterBytes: 500,
   logTailEntries: 3,
-  logEntriesMax: 30,
+  retainedEntriesMin: 30,
   snapshotChunkBytes: 200,
   snapshotTimeoutMs: 1500,
 };

@@ -43,7 +43,9 @@ test("entries must follow the index and each other, and not be ahead of the term
   }
 });
 
-const beat = { group: 1, from: 4096 + 2, to: 4096 + 1, term: 8, commit: 5, readPosition: 1, response: false, quiesce: false };
+const beat = {
+  group: 1, from: 4096 + 2, to: 4096 + 1, term: 8, commit: 5, readPosition: 1, response: false, quiesce: false, neededIndex: 0,
+};
 
 test("a heartbeat gets the same checks", () => {
   assert.ok(isPlausibleBeat(2, beat, own));

@@ -33,7 +33,7 @@ test("an idle group goes quiet on all nodes, stays so, and exchanges nothing of 
 
 test("a follower goes quiet only with exactly the state that its leader names, and without anything to do", () => {
   const beat: Heartbeat = {
-    group: 7, from: 1, to: 2, term: 3, commit: 9, readPosition: 0, response: false, quiesce: true,
+    group: 7, from: 1, to: 2, term: 3, commit: 9, readPosition: 0, response: false, quiesce: true, neededIndex: 0,
   };
   const raft = { role: "follower", leader: 1, term: 3, committed: 9, lastIndex: 9, hasReady: () => false };
   const follows = (change: object, ofGroup: object = {}): boolean =>
@@ -89,7 +89,7 @@ test("a follower's rejection of quiescence confirms no read", () => {
   for (const node of cluster.nodes) {
     if (node === leader) continue;
     const beat = { group: 7, from, to: node.status(7)!.replica, term, commit: applied - 1, readPosition: 0 };
-    node.host.handleMessage(leader.number, { kind: "heartbeats", beats: [{ ...beat, response: false, quiesce: true }] });
+    node.host.handleMessage(leader.number, { kind: "heartbeats", beats: [{ ...beat, response: false, quiesce: true, neededIndex: 0 }] });
   }
   assert.equal(cluster.read(leader, 7).kind, "not-leader");
   assert.equal(refusals, 2);

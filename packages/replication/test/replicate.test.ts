@@ -91,6 +91,7 @@ test("a heartbeat costs its receiver one turn, and a keepalive none", () => {
   const { term, commit, replica } = leader.status(7)!;
   const beat = {
     group: 7, from: replica, to: follower.status(7)!.replica, term, commit, readPosition: 0, response: false, quiesce: false,
+    neededIndex: 0,
   };
   const turnsFor = (beats: readonly (typeof beat)[]): number => {
     cluster.clock.advance(1);

@@ -11,7 +11,7 @@ type SnapshotMessage = WireMessage & { readonly kind: "snapshot-chunk" | "snapsh
 
 const items = 120;
 const limits = {
-  compactionPeriodMs: 200, flushAfterBytes: 1, logTailEntries: 2, logEntriesMax: 20, snapshotChunkBytes: 300,
+  compactionPeriodMs: 200, flushAfterBytes: 1, logTailEntries: 2, retainedEntriesMin: 20, snapshotChunkBytes: 300,
   snapshotTimeoutMs: 1000,
 };
 const lateByMs = 10;

@@ -61,12 +61,13 @@ test("an aborted snapshot leaves nothing open in the engine", () => {
   const sent: { readonly stream: number; readonly pairs: readonly unknown[] }[] = [];
   const sender = new SnapshotSender({
     node: 1, clock, random: createSeededRandom(1), log: silentLogger, engine: { ...engine, snapshot },
-    limits: { ...defaultReplicationLimits, snapshotWindowChunks: 1 },
+    limits: { ...defaultReplicationLimits, snapshotWindowChunks: 1 }, snapshotBytesOf: () => 1,
     groups: new Map(), counters: newCounters(),
     send: (_node: number, chunk: (typeof sent)[number]) => sent.push(chunk), touch: () => {}, wake: () => {},
   } as unknown as HostContext);
   const group = {
-    id: 7, replica: from, incarnation: 0, leads: true, raft: { term: 3 },
+    id: 7, replica: from, incarnation: 0, leads: true, raft: { term: 3, progress: () => [] },
+    log: { firstIndex: () => 6 }, healingByReplica: new Map(),
     machine: { stateIn: (_reader: object, done: (state: object) => void) => done({ ranges: [range], extent: "" }) },
   };
   sender.start(group as unknown as Group, { type: "snapshot", to, term: 3 } as Message);

@@ -12,7 +12,7 @@ import { createMemoryEngineDisk, openMemoryEngine, type MemoryEngineDisk } from 
 import { createSimulatedDisk, type SimulatedDisk } from "@azimuth/storage/simulated-files.ts";
 import { type GroupStatus, type ProposalResult, type ReadResult, replicaIdOf } from "../src/host-api.ts";
 import type { ReplicationLimits } from "../src/limits.ts";
-import { createReplicationHost, type NodeReplicationHost } from "../src/replication-host.ts";
+import { createReplicationHost, type NodeReplicationHost, type ReplicationHostOptions } from "../src/replication-host.ts";
 import { ListMachine, readItems } from "./list-machine.ts";
 import { TestNetwork } from "./test-network.ts";
 import { type ProcessClock, VirtualClock } from "./virtual-clock.ts";
@@ -57,6 +57,7 @@ export class TestNode {
       logStore: this.logStore,
       send: (to, message) => network.send(this.number, to, message),
       limits,
+      ...this.#cluster.hostOptions,
     });
     for (const { group } of this.logStore.groups()) this.open(group);
     network.attach(this.number, {
@@ -106,11 +107,13 @@ export class TestCluster {
   readonly random: Random;
   readonly network: TestNetwork;
   readonly limits: Partial<ReplicationLimits>;
+  readonly hostOptions: Partial<ReplicationHostOptions>;
   readonly nodes: TestNode[] = [];
   /** Small, so that segments end and are deleted all the time. */
   readonly segmentBytes = 8192;
 
-  constructor(options: { seed: number; nodes: number; limits?: Partial<ReplicationLimits> }) {
+  constructor(options: { seed: number; nodes: number; limits?: Partial<ReplicationLimits>; host?: Partial<ReplicationHostOptions> }) {
+    this.hostOptions = options.host ?? {};
     this.random = createSeededRandom(options.seed);
     this.network = new TestNetwork(this.clock, this.random.split("network"));
     this.limits = options.limits ?? {};

@@ -241,6 +241,7 @@ function readHeartbeat(reader: ProtobufReader): Heartbeat {
   let readPosition = 0;
   let response = false;
   let quiesce = false;
+  let neededIndex = 0;
   while (reader.next()) {
     switch (reader.field) {
       case 1: group = reader.integer(); break;
@@ -251,11 +252,12 @@ function readHeartbeat(reader: ProtobufReader): Heartbeat {
       case 6: readPosition = reader.integer(); break;
       case 7: response = reader.boolean(); break;
       case 8: quiesce = reader.boolean(); break;
+      case 9: neededIndex = reader.integer(); break;
       default: reader.skip();
     }
   }
   reader.leave(outer);
-  return { group, from, to, term, commit, readPosition, response, quiesce };
+  return { group, from, to, term, commit, readPosition, response, quiesce, neededIndex };
 }
 
 function readSnapshotChunk(reader: ProtobufReader): SnapshotChunkMessage {

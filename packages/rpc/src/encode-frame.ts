@@ -153,6 +153,7 @@ function writeHeartbeat(writer: ProtobufWriter, beat: Heartbeat): void {
   writer.integer(6, beat.readPosition);
   writer.boolean(7, beat.response);
   writer.boolean(8, beat.quiesce);
+  writer.integer(9, beat.neededIndex);
   writer.close(start);
 }
 

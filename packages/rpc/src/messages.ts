@@ -77,6 +77,11 @@ export interface Heartbeat {
    * timer.
    */
   readonly quiesce: boolean;
+  /**
+   * From a leader, the first entry that it keeps for a member. In a response, the entry after the snapshot that the
+   * replica is receiving. It is 0 if there is none, and from a node of 0.7.
+   */
+  readonly neededIndex: number;
 }
 
 /** Part of a snapshot stream. The first chunk (sequence 0) is the header and contains `meta`. */

@@ -38,6 +38,7 @@ const heartbeat = fc.record({
   readPosition: index,
   response: fc.boolean(),
   quiesce: fc.boolean(),
+  neededIndex: index,
 });
 const uint32 = fc.integer({ min: 0, max: 0xffffffff });
 

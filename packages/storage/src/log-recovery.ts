@@ -48,12 +48,18 @@ interface ScannedSegment {
 }
 
 export function recoverLog(files: Files, cache: EntryCache): RecoveredLog {
-  const scanned = files
-    .list()
-    .filter((name) => segmentNamePattern.test(name))
-    .map((name) => scanSegment(files, name));
+  const names = files.list().filter((name) => segmentNamePattern.test(name));
+  const replay = new Replay(cache);
+  // Only the last two segments can end the log. The others are replayed one at a time, which bounds the memory.
+  let earlierSequence = 0;
+  for (const name of names.slice(0, -2)) {
+    const segment = scanSegment(files, name);
+    earlierSequence = Math.max(earlierSequence, latestSequence([segment]));
+    replay.segment(segment, files.open(name));
+  }
+  const scanned = names.slice(-2).map((name) => scanSegment(files, name));
   const syncedByClose = readCleanClose(files);
-  cutTornTail(scanned, syncedByClose);
+  cutTornTail(scanned, { syncedByClose, earlierSequence });
   const last = scanned.at(-1);
   if (last !== undefined && last.header === undefined && last.items.length === 0) {
     // The file was created, and the process died before its first append was durable.
@@ -63,7 +69,6 @@ export function recoverLog(files: Files, cache: EntryCache): RecoveredLog {
     files.truncate(last.name, last.end);
   }
   rewriteLastAppend(files, scanned.at(-1));
-  const replay = new Replay(cache);
   for (const segment of scanned) replay.segment(segment, files.open(segment.name));
   replay.finish(syncedByClose);
   const lastItem = scanned.at(-1)?.items.at(-1);
@@ -110,14 +115,17 @@ function isWhole(item: format.Scanned): boolean {
 }
 
 /** Removes the torn tail, if there is one, from the last segment. */
-function cutTornTail(scanned: readonly ScannedSegment[], syncedByClose: number): void {
+function cutTornTail(
+  scanned: readonly ScannedSegment[],
+  { syncedByClose, earlierSequence }: { readonly syncedByClose: number; readonly earlierSequence: number },
+): void {
   const last = scanned.at(-1);
   const tail = last?.items.at(-1);
   if (last === undefined || tail === undefined) return;
   // A file's header is part of its first append: without it that append is torn, even if its frame is intact.
   const isFirst = last.header === undefined && last.items.every((item) => item === tail || item.kind === "damage");
   if (isWhole(tail) && !isFirst) return;
-  const seen = latestSequence(scanned, tail);
+  const seen = Math.max(earlierSequence, latestSequence(scanned, tail));
   // A partly readable frame is torn if its number is above all that are known to be synced. Unreadable bytes came after
   // the latest frame, so they are torn unless the clean-close marker covers a frame that is missing.
   const torn = tail.kind === "frame" ? tail.sequence > Math.max(seen, syncedByClose) : syncedByClose <= seen;
@@ -138,7 +146,7 @@ function rewriteLastAppend(files: Files, last: ScannedSegment | undefined): void
 }
 
 /** Returns the highest sequence number known from anything but `tail`. */
-function latestSequence(scanned: readonly ScannedSegment[], tail: format.Scanned): number {
+function latestSequence(scanned: readonly ScannedSegment[], tail?: format.Scanned): number {
   let sequence = 0;
   for (const { header, items } of scanned) {
     if (header !== undefined) sequence = Math.max(sequence, header.firstSequence - 1);

@@ -84,7 +84,7 @@ export function createReporter(deps: ReporterDeps): Reporter {
       const more = {
         splitAt, splitRests: partition?.splitRests, splitBlocker: partition?.splitBlocker,
         splitCause: deps.hasEvents && splitAt !== undefined ? partition?.splitCause : undefined,
-        stream: partition?.stream, archived: partition?.archived,
+        stream: partition?.stream, archived: partition?.archived, preparesSplit: partition?.preparesSplit,
       };
       if (more.splitBlocker !== undefined) deps.cannotSplit?.(group, more.splitBlocker);
       return [groupReportOf(status, damaged.has(group), partition?.statistics, more, partition?.metered)];

@@ -338,6 +338,8 @@ class NodeProcess implements StorageNode {
       clock,
       random: random.split("replication"),
       declaredBytesOf: this.#deps.declaredBytesOf,
+      bytesOf: (group) => this.#opened?.replicas.get(group)?.storedBytes ?? 0,
+      spareBytes: () => this.#opened?.diskGuard?.spareBytes,
       log,
       engine,
       logStore,

@@ -46,6 +46,8 @@ export interface GroupReport extends ReportedStatus {
   readonly splitBlocker?: SplitBlocker;
   /** True on the leader if a split cannot start now because indexes are lagging. */
   readonly splitRests?: boolean;
+  /** True while the leader reads the partition for a split. A change of leader or members would discard that work. */
+  readonly preparesSplit?: boolean;
   /**
    * The stream to which this partition writes its changes (StreamDefinition.number). 0 means none any more; "retired"
    * means that the table was deleted and only its streams remain. Absent if it never had a stream.
@@ -120,6 +122,7 @@ export function groupReportOf(
     readonly splitCause?: SplitCause | undefined;
     readonly splitBlocker?: SplitBlocker | undefined;
     readonly splitRests?: boolean | undefined;
+    readonly preparesSplit?: boolean | undefined;
     readonly stream?: StreamReported | undefined;
     readonly archived?: ArchiveReported | undefined;
   } = {},
@@ -140,6 +143,7 @@ export function groupReportOf(
     ...(more.splitCause === undefined ? {} : { splitCause: more.splitCause }),
     ...(more.splitBlocker === undefined ? {} : { splitBlocker: more.splitBlocker }),
     ...(more.splitRests === true ? { splitRests: true } : {}),
+    ...(more.preparesSplit === true ? { preparesSplit: true } : {}),
     ...(more.stream === undefined ? {} : { stream: more.stream }),
     ...(more.archived === undefined ? {} : { archived: more.archived }),
     ...servedIn(metered),

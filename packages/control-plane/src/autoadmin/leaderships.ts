@@ -33,11 +33,13 @@ function isOnDrainingNode(view: ClusterView, leader: GroupReport): boolean {
   return view.state.nodes.get(nodeOfReplica(leader.replica))?.state === "draining";
 }
 
-/** Returns whether the group has had no recent transfer and has no membership change in progress. */
+/** Returns whether the group has had no recent transfer, and has no membership change, split or copy in progress. */
 export function isAtRest(view: ClusterView, { record, leader }: Led): boolean {
   const last = view.observations.lastTransferByGroup.get(record.partition);
   const isPastCooldown = last === undefined || view.now - last >= view.options.transferCooldownMs;
-  return isPastCooldown && record.replacing === undefined && !leader.joint;
+  const isCopying = leader.progress.some(({ state, active }) => active && state === "snapshot");
+  return isPastCooldown && record.replacing === undefined && !leader.joint && leader.preparesSplit !== true
+    && !isCopying;
 }
 
 /** Returns the healthiest voters that could take over immediately. Only a draining node hands over to a worse one. */

@@ -41,7 +41,7 @@ function awaitsNode(view: ClusterView): boolean {
 function movablePartitions(view: ClusterView, from: NodeRecord, to: NodeRecord): readonly PartitionRecord[] {
   return [...view.state.partitions.values()].filter((record) =>
     record.replacing === undefined && record.splitting === undefined && record.voters.length >= view.options.replicas
-    && view.group(record.partition).leader !== undefined
+    && view.group(record.partition).leader !== undefined && view.group(record.partition).leader?.preparesSplit !== true
     && !record.voters.some((voter) => view.isDead(nodeOfReplica(voter)))
     && record.voters.some((voter) => nodeOfReplica(voter) === from.number)
     && replicaOn(record, to.number) === undefined);

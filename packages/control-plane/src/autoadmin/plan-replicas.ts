@@ -81,6 +81,8 @@ function planRepair(
   const drained = missing !== undefined
     ? undefined
     : record.voters.find((voter) => view.state.nodes.get(nodeOfReplica(voter))?.state === "draining");
+  // Only a repair is worth the loss of a split's preparation.
+  if ((lost ?? broken ?? missing) === undefined && leader.preparesSplit === true) return undefined;
   const remove = lost ?? broken ?? drained;
   if (remove !== undefined) {
     const why = remove === lost ? "node-lost" : remove === broken ? "damaged" : "drain";
@@ -157,7 +159,8 @@ function hasCaughtUp(view: ClusterView, leader: GroupReport, add: number): boole
   const progress = leader.progress.find((other) => other.replica === add);
   if (progress === undefined || !progress.active) return false;
   const isInitialised = view.group(leader.group).byReplica.get(add)?.initialised === true;
-  return isInitialised && progress.match + view.options.caughtUpLagMax >= leader.lastIndex;
+  const isClose = progress.match + view.options.caughtUpLagMax >= leader.lastIndex;
+  return isInitialised && (isClose || progress.keepsUp === true);
 }
 
 /** Transfers leadership away from a replica that is to be removed, to the healthiest voter with the longest log. */

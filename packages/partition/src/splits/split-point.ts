@@ -56,6 +56,10 @@ export class SplitPoint {
     return this.#found.at;
   }
 
+  get isSearching(): boolean {
+    return this.#found?.isDone === false && this.#found.term === this.#state.readyTerm;
+  }
+
   /** The size and the limit, if `find` has just returned a point. */
   get cause(): SplitCause | undefined {
     const { readyTerm, statistics: { bytes } } = this.#state;

@@ -74,6 +74,10 @@ export class Splitter {
     return true;
   }
 
+  get isRunning(): boolean {
+    return this.#run !== undefined;
+  }
+
   /** Whether the indexes are too far behind, or a wait for them has just timed out. */
   get isBackingOff(): boolean {
     return this.#deps.clock.now() < this.#backoffUntil || this.#isIndexBehind();

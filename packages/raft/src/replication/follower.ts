@@ -1,9 +1,10 @@
 // How a follower handles its leader's messages: append, heartbeat, snapshot. step.ts has already checked their term.
+import { assert } from "@azimuth/foundation/assert.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
 import type { RaftCore } from "../core.ts";
 import { blankMessage } from "../core.ts";
 import { isMember } from "../membership/configuration.ts";
-import type { Message } from "../types.ts";
+import { noReplica, type Message, type SnapshotMeta } from "../types.ts";
 
 export function handleAppend(core: RaftCore, message: Message): void {
   const { log } = core;
@@ -42,7 +43,7 @@ function rejectAppend(core: RaftCore, message: Message): void {
   });
 }
 
-function acknowledge(core: RaftCore, message: Message, index: number): void {
+function acknowledge(core: RaftCore, message: Pick<Message, "from">, index: number): void {
   core.sendWhenDurable({
     ...blankMessage, type: "append-response", from: core.id, to: message.from, term: core.term, index,
   });
@@ -79,4 +80,13 @@ export function handleSnapshot(core: RaftCore, message: Message): void {
   log.restore(snapshot);
   core.config = snapshot.config;
   acknowledge(core, message, log.lastIndex);
+}
+
+/** Installs a former leader's snapshot in an empty replica. Its entries are committed, so every leader has them. */
+export function restoreSnapshot(core: RaftCore, snapshot: SnapshotMeta): void {
+  assert(core.log.lastIndex === 0 && snapshot.term <= core.term, "only an empty replica takes an earlier snapshot");
+  probe("a snapshot of a former leader was installed");
+  core.log.restore(snapshot);
+  core.config = snapshot.config;
+  if (core.leader !== noReplica) acknowledge(core, { from: core.leader }, snapshot.index);
 }

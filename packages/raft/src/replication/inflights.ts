@@ -22,6 +22,10 @@ export class Inflights {
     return this.#appends.length;
   }
 
+  get bytes(): number {
+    return this.#bytes;
+  }
+
   /** The last append may pass the limit of bytes; none may follow it. */
   get full(): boolean {
     return this.#appends.length >= this.#countMax || this.#bytes >= this.#bytesMax;

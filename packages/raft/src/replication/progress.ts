@@ -1,8 +1,8 @@
 // What a leader knows of one replica: how far its log matches the leader's, which entry to send next, and how many may
 // be sent without a response. That depends on one of three states:
 //
-// - probe: the point where the logs agree is unknown. The leader sends one append, then waits for a response to it or
-//   to a heartbeat.
+// - probe: the point where the logs agree is unknown. The leader sends one small append, and repeats it without
+//   entries after each heartbeat until it gets a response.
 // - replicate: `next` advances with every append sent, before it is acknowledged. The number of appends in flight is
 //   bounded.
 // - snapshot: the log no longer has the entry that the replica needs. The leader sends nothing until the snapshot is
@@ -32,6 +32,8 @@ export class Progress {
   isSpared = false;
   /** Whether to send an append even if there is nothing new, because its response is needed. */
   probeWanted = false;
+  /** probe: whether an append that begins at `next` was sent before. */
+  hasProbed = false;
   /** probe: an append is in flight. replicate: the window was full when the last append went out. */
   #paused = false;
   /** Highest commit index this replica has been sent in an append. */
@@ -91,6 +93,7 @@ export class Progress {
   #reset(state: ProgressState): void {
     this.state = state;
     this.#paused = false;
+    this.hasProbed = false;
     this.pendingSnapshot = 0;
     this.inflights.clear();
   }
@@ -113,6 +116,7 @@ export class Progress {
       this.#paused = this.inflights.full;
     } else {
       this.#paused = true;
+      this.hasProbed = true;
     }
     this.#sentCommit = Math.max(this.#sentCommit, commit);
   }
@@ -144,6 +148,7 @@ export class Progress {
       if (this.next - 1 !== rejected) return false;
       this.next = Math.max(Math.min(rejected, matchHint + 1), this.match + 1);
       this.#paused = false;
+      this.hasProbed = false;
     }
     this.#sentCommit = Math.min(this.#sentCommit, this.next - 1);
     return true;

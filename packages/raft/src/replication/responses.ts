@@ -43,6 +43,8 @@ function handleAcknowledgement(core: RaftCore, progress: Progress, message: Mess
   } else if (progress.state === "snapshot") {
     // Any index from which our log continues will do, even that of a different snapshot than the one offered.
     if (progress.match + 1 >= core.log.firstIndex) progress.becomeReplicate();
+    // The commit index of an append tells the replica whether it has caught up.
+    progress.probeWanted = true;
   } else {
     progress.inflights.freeThrough(message.index);
   }

@@ -34,10 +34,11 @@ function sendAppend(core: RaftCore, progress: Progress, allowEmpty: boolean): bo
   if (progress.next <= log.applied && buggify("a leader offers a snapshot to one that only lags")) {
     return offerSnapshot(core, progress);
   }
-  const windowFull = progress.state === "replicate" && progress.inflights.full;
-  const bytesMax = buggify("a leader sends one entry at a time") ? 1 : core.options.appendBytesMax;
-  const entries = windowFull ? noEntries : log.entries(progress.next, log.lastIndex + 1, bytesMax);
-  if (entries.length === 0 && !allowEmpty) return false;
+  const entries = entriesFor(core, progress);
+  const isEmptyProbe = progress.state === "probe" && entries.length === 0 && progress.next <= log.lastIndex;
+  if (entries.length === 0 && !allowEmpty && !isEmptyProbe) return false;
+  // A follower does not respond to an append that only advances its commit index (follower.ts).
+  const commit = isEmptyProbe ? 0 : log.committed;
   core.send({
     ...blankMessage,
     type: "append",
@@ -47,12 +48,25 @@ function sendAppend(core: RaftCore, progress: Progress, allowEmpty: boolean): bo
     index: previous,
     logTerm: previousTerm,
     entries,
-    commit: log.committed,
+    commit,
   });
   let bytes = 0;
   for (const entry of entries) bytes += entry.data.length;
-  progress.sent(entries.length, bytes, log.committed);
+  progress.sent(entries.length, bytes, commit);
   return true;
+}
+
+function entriesFor({ log, options }: RaftCore, progress: Progress): readonly Entry[] {
+  const bytesMax = buggify("a leader sends one entry at a time") ? 1 : options.appendBytesMax;
+  if (progress.state === "probe") {
+    if (progress.hasProbed) return noEntries;
+    const entries = log.entries(progress.next, log.lastIndex + 1, Math.min(bytesMax, options.probeBytesMax));
+    return (entries[0]?.data.length ?? 0) > options.probeBytesMax ? noEntries : entries;
+  }
+  if (progress.inflights.full) return noEntries;
+  const isBacklog = progress.next <= log.committed;
+  if (isBacklog && (!progress.recentlyActive || options.admitsBacklog?.(progress.replica) === false)) return noEntries;
+  return log.entries(progress.next, log.lastIndex + 1, bytesMax);
 }
 
 /** Tells the host that this follower needs a snapshot. An inactive follower must respond first. */

@@ -27,6 +27,16 @@ test("a hang costs one to two election timeouts, and a crash or a shutdown much 
   for (const run of runs) within(run.fullReplicationMs, 3_000, 4_500);
 });
 
+test("a node that returns at 40% or 70% of the capacity catches up in about the time of the work that it missed", async () => {
+  const [light, heavy] = await measure({
+    cluster: { serviceTime: "10ms", partitions: 6 }, load: { reads: "0%", itemSize: "100B", keys: 100 }, recovery: "30s",
+    steps: [{ fault: "kill", target: "node-1", for: "20s" }], vary: { "load.kv": [60, 105] },
+  });
+  // A follower needs 5 ms for a write, so the writes take 30% and 52% of its time.
+  within(light?.fullReplicationMs, 26_000, 32_000);
+  within(heavy?.fullReplicationMs, 30_000, 48_000);
+});
+
 test("a write takes two round trips and a sync, and only an eventually consistent read is local and stale", async () => {
   const [strong, eventual] = await measure({
     cluster: { zoneLatency: "20ms", syncTime: "5ms", partitions: 1 }, load: { kv: 80, keys: 1, reads: "85%" }, steady: "8s",

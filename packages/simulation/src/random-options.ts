@@ -7,6 +7,7 @@ import { randomFaultPlan, type FaultPlan } from "./faults/fault-plan.ts";
 import {
   isWithoutTransactions, keySplitScenario, randomKeySplitPlan, randomKeySplitWorkloads, type KeySplitPlan,
 } from "./key-splits/key-split-options.ts";
+import { healingOptions, healingScenario, type HealingPlan } from "./healing/healing-options.ts";
 import { compoundOptions, compoundScenario } from "./lasting/compound-options.ts";
 import { lastingOptions, lastingScenario, type LastingPlan } from "./lasting/lasting-options.ts";
 import { overloadOptions, overloadScenario, type PeakPlan } from "./overload/peak-options.ts";
@@ -98,6 +99,8 @@ export interface RandomOptions {
   readonly lasting?: LastingPlan;
   /** The peaks of load, in the scenario `overload`. */
   readonly overload?: PeakPlan;
+  /** The node that must catch up, in the scenario `healing`. */
+  readonly healing?: HealingPlan;
   /** The splits within partition keys, in the scenario `key-splits`. */
   readonly keySplits?: KeySplitPlan;
 }
@@ -141,6 +144,8 @@ function generate(random: Random, { scenario, loadMs }: DrawRequest): RandomOpti
       return { ...generateAll(random, "calm"), ...compoundOptions(random.split("compound")) };
     case overloadScenario:
       return { ...generateAll(random, "calm"), ...overloadOptions(random.split("overload")) };
+    case healingScenario:
+      return { ...generateAll(random, "calm"), ...healingOptions(random.split("healing")) };
     case keySplitScenario:
       return generateKeySplits(random, loadMs);
     default:
@@ -277,8 +282,8 @@ function randomReplicationLimits(random: Random): Partial<ReplicationLimits> {
     flushAfterBytes: [1, 20_000],
     flushAfterMs: [300, 3000],
     logTailEntries: [0, 5, 100],
-    logEntriesMax: [10, 200],
-    logBytesMax: [2000, 100_000],
+    retainedEntriesMin: [10, 200],
+    retainedBytesMin: [2000, 100_000],
   };
   const generated: Record<string, number> = {};
   const overrideProbability = random.pick([0, 0.15, 0.4]);

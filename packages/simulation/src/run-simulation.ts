@@ -10,6 +10,7 @@ import type { HistoryEvent } from "@azimuth/history/history.ts";
 import type { Anomaly } from "@azimuth/history/verdict.ts";
 import { Findings, type FindingsSummary } from "./findings.ts";
 import { heal } from "./faults/heal.ts";
+import { HealingRun } from "./healing/healing-run.ts";
 import { keySplitScenario, pagingWorkload, withFewKeys } from "./key-splits/key-split-options.ts";
 import { KeySplits } from "./key-splits/key-splits.ts";
 import { encryptionSettings } from "./world/encryption.ts";
@@ -131,6 +132,7 @@ class Run {
   readonly #world: World;
   readonly #drillFaults: DrillFaults;
   readonly #corruption: SilentCorruption | undefined;
+  readonly #healing: HealingRun | undefined;
   #nemesis: Nemesis | undefined;
   #operator: Operator | undefined;
   #stopped = false;
@@ -142,6 +144,7 @@ class Run {
     // The labels of random streams seed them: renaming one would change the run of every seed.
     this.#generated = randomOptions(this.#random.split("options"), options);
     this.buggify = createBuggify(this.#random.split("mischief"), this.#generated.buggifyShare);
+    this.#healing = this.#generated.healing && new HealingRun(this.#generated.healing);
     this.#world = this.#createWorld();
     this.time = this.#world.time;
     this.#drillFaults = new DrillFaults(this.#world, this.#random.split("wished-faults"));
@@ -165,6 +168,7 @@ class Run {
     setBuggifyDecider(this.buggify);
     if (this.#generated.lasting !== undefined) return this.#executeLasting(this.#generated.lasting, operator);
     if (this.#generated.overload !== undefined) return this.#executePeaks(this.#generated.overload);
+    if (this.#healing !== undefined) return this.#executeHealing(this.#healing, operator);
     const { steps = [] } = this.#options;
     const isFaultFree = this.#generated.faults.kinds.length === 0 && steps.length === 0;
     if (isFaultFree && this.#hasGenerousLimits()) this.#expectNoFailures();
@@ -245,6 +249,22 @@ class Run {
     await within(world, livenessLimitMs, running, "clients got no responses after the peaks of load");
     const checked = Promise.all(this.#loads.map((load) => load.workload.check(load.context)));
     await within(world, livenessLimitMs, checked, "the final reads got no responses after the peaks of load");
+  }
+
+  /** Runs the load and its checks while a node catches up. */
+  async #executeHealing(healing: HealingRun, operator: Operator): Promise<void> {
+    const world = this.#world;
+    const running = this.#runLoads();
+    const { context } = this.#loads[0] as Load;
+    const random = this.#random.split("healing");
+    const deps = { world, operator, context, random, violated: (what: string) => this.violated(what) };
+    await within(world, livenessLimitMs, healing.execute(deps), "the writes beside the repair did not end");
+    this.#stopped = true;
+    await within(world, livenessLimitMs, running, "clients got no responses after the repair");
+    const checked = Promise.all(this.#loads.map((load) => load.workload.check(load.context)));
+    await within(world, livenessLimitMs, checked, "the final reads got no responses after the repair");
+    const missing = await waitForCopies(world, operator, false);
+    for (const what of missing.length > 0 ? missing : await checkCopies(world, operator)) this.violated(what);
   }
 
   #runLoads(): Promise<unknown> {
@@ -329,6 +349,7 @@ class Run {
       ...(rest.keySplits?.isEncrypted === true && encryptionSettings(this.#random.split("encryption"))),
       random: this.#random.split("world"),
       zones: 3,
+      declaredBytesOf: (partition) => this.#healing?.declaredBytesOf(partition) ?? 0,
       acceptsFaults: this.#options.steps !== undefined || this.#generated.lasting !== undefined,
       maskGrayFailures: this.#options.maskGrayFailures,
       loadShedding: this.#options.loadShedding,

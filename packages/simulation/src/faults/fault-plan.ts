@@ -86,6 +86,8 @@ export const scenarios: Readonly<Record<string, readonly FaultKind[]>> = {
   compound: [],
   // No fault, but peaks of load (overload/peak-options.ts).
   overload: [],
+  // One node is wiped or returns, under a steady load (healing/healing-options.ts).
+  healing: [],
   crashes: ["kill-node", "kill-zone", "kill-all", "kill-router", "rolling-restart", "pause"],
   network: ["cut-zone", "cut-node", "cut-one-way", "delay", "swizzle", "reset", "loss", "lost-responses"],
   disks: [

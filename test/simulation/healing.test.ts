@@ -1,0 +1,11 @@
+// A node catches up under load: by one copy after the loss of its disk, and from the log after an absence.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { runSimulation } from "@azimuth/simulation/run-simulation.ts";
+
+for (const seed of ["1", "2", "3", "4", "5", "6"]) {
+  test(`npm run sim -- --seed ${seed} --scenario healing`, async () => {
+    const { result } = await runSimulation({ seed, scenario: "healing", loadMs: 0 });
+    assert.deepEqual([...result.violations, ...result.undecided], []);
+  });
+}

@@ -1,7 +1,7 @@
 // The status of a cluster as operators see it: the JSON of the console's GET /api/status and of `azimuth status
 // --json`. collect-status.ts builds it from the reports of the processes and their host agents (each machine's
 // supervisor).
-import type { ReplicaStatus } from "@azimuth/replication/host-api.ts";
+import type { Healing, ReplicaStatus } from "@azimuth/replication/host-api.ts";
 import type { DamagedReplica, GroupName } from "./scrub/scrub-report.ts";
 import type { ReplicationBacklog } from "./replication-report.ts";
 
@@ -127,7 +127,13 @@ export interface ImpairedReplica {
   readonly state: "down" | "cut off" | "no data" | "lagging";
   /** The number of committed entries that it lacks; null if that is unknown. */
   readonly behind: number | null;
+  readonly healing?: HealingView;
+  /** Set for a new replica whose group has all its voters, as during a move. */
+  readonly isExtra?: boolean;
 }
+
+/** The progress of a replica that is catching up, with the same in words. */
+export type HealingView = Healing & { readonly text: string };
 
 export interface ZoneView {
   readonly name: string;
@@ -175,7 +181,7 @@ export interface ClusterStatus {
   readonly damage?: readonly DamageView[];
   /** The groups that have lost a majority of their replicas permanently; absent if there are none. */
   readonly lost?: readonly GroupName[];
-  /** Messages about unreachable agents, nearly full disks, gray failures, and damaged or lost replicas. */
+  /** Messages about unreachable agents, nearly full disks, gray failures, and missing, damaged or lost replicas. */
   readonly problems: readonly string[];
   /** All regions, the first region first, and the links between them. Absent in a cluster of one region. */
   readonly regions?: readonly RegionView[];

@@ -298,3 +298,24 @@ test("a replica that its leader reaches through a relay is not cut off", async (
   assert.deepEqual(await impairedWith([]), ["cut off"]);
   assert.deepEqual(await impairedWith([{ peer: "node-2", via: "node-3" }]), []);
 });
+
+test("a partition that lacks a copy is a problem, with its progress, until the new replica votes", async () => {
+  const nodes = [1, 2, 3, 4].map((number) => ({ number, name: `node-${Math.min(number, 3)}` }));
+  const problemsWith = async (own: object | undefined, membership: object = { learners: [4100] }) => {
+    const { "http://n3:1/status": _, ...others } = whole;
+    const replies = {
+      ...others, "http://n2:1/status": { ...node(2, { ...group("leader", 4, 21), ...membership }), nodes },
+      ...(own && { "http://n3:1/status": node(4, { ...group("follower", 4, 21), replica: 4100, ...own }) }),
+    };
+    return (await collectStatus(answering(replies), sources, 1)).problems;
+  };
+  const start = "1 partition lacks a current copy on node-3";
+  assert.deepEqual(await problemsWith(undefined), [`${start}, which is down.`]);
+  const healing = { source: "snapshot", copiedBytes: 1.5 * 2 ** 30, totalBytes: 5.5 * 2 ** 30, remainingMs: 180_000 };
+  assert.deepEqual(await problemsWith({ initialised: false, healing }),
+    [`${start}: partition 7 of music (copied 1.5 GB of 5.5 GB, about 3 min left).`]);
+  assert.deepEqual(await problemsWith({ healing: { source: "log", remainingEntries: 12, remainingMs: null } }),
+    [`${start}: partition 7 of music (catching up, 12 behind).`]);
+  assert.deepEqual(await problemsWith({}), [`${start}: partition 7 of music (lagging).`]);
+  assert.deepEqual(await problemsWith({}, { voters: [1, 2, 4100] }), []);
+});

@@ -84,13 +84,13 @@ function replicaMarks({ replicas, impaired = [], leader }, accentOf) {
   const nodes = [...new Set([...replicas, ...impaired].map(({ node }) => node))];
   return nodes.toSorted(nodeOrder.compare).map((name) => {
     const replica = replicas.find(({ node }) => node === name);
-    const { state, behind } = impaired.find(({ node }) => node === name) ?? {};
+    const { state, behind, healing } = impaired.find(({ node }) => node === name) ?? {};
     const severity = state === undefined ? "" : state === "lagging" ? " warn" : " bad";
     return element("span", {
       key: name, class: `replica${name === leader ? " leads" : ""}${severity}`, accent: accentOf(name),
       title: replica && `${replica.role}, term ${replica.term}, log ${replica.firstIndex} to ${replica.lastIndex}`,
     }, element("span", { class: "name" }, name),
-    state === undefined ? String(replica.applied) : behind ? `${state}, ${behind} behind` : state);
+    state === undefined ? String(replica.applied) : healing?.text ?? (behind ? `${state}, ${behind} behind` : state));
   });
 }
 

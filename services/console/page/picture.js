@@ -92,8 +92,9 @@ function regionPictureOf(now, earlier) {
       instances: instances.filter((instance) => instance.zone === zone.name),
       catchUp: catchUpOf(zone.nodes),
       /** The number of entries with which its nodes have just caught up. That is often over between two polls. */
-      caughtUp: events.filter(({ at }) => at >= status.at - caughtUpShownMs).reduce((sum, event) =>
-        sum + (event.kind === "catch-up" && zone.nodes.includes(event.node) ? event.entries : 0), 0),
+      caughtUp: status.partitions.some(({ impaired }) => impaired?.some(({ node }) => zone.nodes.includes(node))) ? 0
+        : events.filter(({ at }) => at >= status.at - caughtUpShownMs).reduce((sum, event) =>
+          sum + (event.kind === "catch-up" && zone.nodes.includes(event.node) ? event.entries : 0), 0),
     })),
     routers, others, processes: [...routers, ...others],
     partitionCount: status.partitions.length,
@@ -175,6 +176,7 @@ export function filterTables(tables, text) {
  * @param {string} problem @param {readonly { name: string, state: string }[]} processes
  */
 function isAboutUnreachable(problem, processes) {
+  if (/ a current copy on \S+, which is (down|cut off)\.$/.test(problem)) return true;
   const host = /^The agent at ([^.:]+)\S* does not respond/.exec(problem)?.[1];
   return processes.some(({ name, state }) => name === host && state === "unreachable");
 }

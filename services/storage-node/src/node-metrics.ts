@@ -3,6 +3,7 @@
 // labels and would add up.
 import { showingOnly } from "@azimuth/foundation/metrics/snapshots.ts";
 import type { Metrics } from "@azimuth/foundation/metrics.ts";
+import { createHealingMetrics } from "./metrics/healing-metrics.ts";
 import { createSignalMetrics } from "./metrics/signal-metrics.ts";
 import type { NodeStatus } from "./status.ts";
 
@@ -18,6 +19,7 @@ const totals = {
   snapshotsSent: ["azimuth_snapshots_sent_total", "Snapshots sent whole"],
   snapshotsReceived: ["azimuth_snapshots_received_total", "Snapshots received whole"],
   snapshotsFailed: ["azimuth_snapshots_failed_total", "Snapshots that were aborted"],
+  snapshotBytesReceived: ["azimuth_snapshot_received_bytes_total", "Bytes of values received in snapshots"],
   compactions: ["azimuth_compactions_total", "Log truncations"],
 } as const;
 
@@ -50,7 +52,9 @@ export function createNodeMetrics(metrics: Metrics): (status: NodeStatus) => voi
   const items = gauge("azimuth_partition_items", "Items in a partition", partitionLabels);
   const bytes = gauge("azimuth_partition_bytes", "Bytes of items in a partition", partitionLabels);
   const measureSignals = createSignalMetrics(metrics);
+  const measureHealing = createHealingMetrics(metrics);
   return (status) => {
+    measureHealing(status);
     measureSignals(status);
     revision.set(status.revision);
     degraded.set(status.degraded === undefined ? 0 : 1);

@@ -134,9 +134,9 @@ function replicasText({ replicas, impaired = [] }: PartitionView, { colour }: Ta
   const nodes = [...new Set([...replicas, ...impaired].map(({ node }) => node))];
   return nodes.toSorted((left, right) => left.localeCompare(right, "en", { numeric: true })).map((name) => {
     const text = `${name}:${replicas.find(({ node }) => node === name)?.applied ?? "-"}`;
-    const { state, behind } = impaired.find(({ node }) => node === name) ?? {};
+    const { state, behind, healing } = impaired.find(({ node }) => node === name) ?? {};
     if (state === undefined) return text;
-    const note = behind ? `${state}, ${behind} behind` : state;
+    const note = healing?.text ?? (behind ? `${state}, ${behind} behind` : state);
     return styled(`${text} (${note})`, state === "lagging" ? "yellow" : "red", colour);
   }).join(" ");
 }

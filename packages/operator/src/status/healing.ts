@@ -1,0 +1,59 @@
+// Words the progress of replicas that are catching up, and lists the partitions that lack a copy. The console and
+// `azimuth status` both show these texts.
+import { bytesText } from "@azimuth/foundation/bytes-text.ts";
+import type { HealingView, ImpairedReplica, PartitionView } from "../cluster-status.ts";
+import { fieldOf, numberAt, stringAt } from "../json-fields.ts";
+
+/** The partitions that one problem names. */
+const namedMax = 3;
+/** The commit index of a group that has only had its first election. Its other replicas may not exist yet. */
+const newGroupCommit = 2;
+
+/** Reads the progress in a node's report on one replica. A node of 0.7 reports none. */
+export function healingIn(report: unknown): HealingView | undefined {
+  const healing = fieldOf(report, "healing");
+  const source = stringAt(healing, "source");
+  const remainingMs = numberAt(healing, "remainingMs");
+  const left = remainingMs === null ? "" : `, about ${timeLeftText(remainingMs)} left`;
+  if (source === "log") {
+    const remainingEntries = numberAt(healing, "remainingEntries") ?? 0;
+    return { source, remainingEntries, remainingMs, text: `catching up, ${remainingEntries} behind${left}` };
+  }
+  if (source !== "snapshot") return undefined;
+  const [copiedBytes, totalBytes] = [numberAt(healing, "copiedBytes") ?? 0, numberAt(healing, "totalBytes")];
+  const text = `copied ${bytesText(copiedBytes)}${totalBytes === null ? "" : ` of ${bytesText(totalBytes)}`}${left}`;
+  return { source, copiedBytes, totalBytes, remainingMs, text };
+}
+
+function timeLeftText(ms: number): string {
+  const seconds = Math.max(1, Math.round(ms / 1000));
+  return seconds < 120 ? `${seconds} s` : `${Math.round(seconds / 60)} min`;
+}
+
+/** Returns one sentence for each node on which partitions lack a copy, so that their number does not matter. */
+export function missingCopyProblems(partitions: readonly PartitionView[]): readonly string[] {
+  const missing = partitions.flatMap((partition) => (partition.impaired ?? [])
+    .filter((replica) => replica.isExtra !== true && !onlyLags(replica))
+    .filter(({ state }) => state !== "no data" || partition.commit > newGroupCommit)
+    .map((replica) => ({ ...replica, partition })));
+  return [...Map.groupBy(missing, ({ node }) => node)].map(([node, replicas]) => {
+    const count = replicas.length === 1 ? "1 partition lacks" : `${replicas.length} partitions lack`;
+    const start = `${count} a current copy on ${node}`;
+    const absence = ["down", "cut off"].find((cause) => replicas.every(({ state }) => state === cause));
+    if (absence !== undefined) return `${start}, which is ${absence}.`;
+    const named = replicas
+      .toSorted((left, right) => Number(right.healing !== undefined) - Number(left.healing !== undefined))
+      .slice(0, namedMax).map(({ partition, state, healing }) => `${nameOf(partition)} (${healing?.text ?? state})`);
+    const more = replicas.length > namedMax ? [`${replicas.length - namedMax} more`] : [];
+    return `${start}: ${[...named, ...more].join("; ")}.`;
+  }).toSorted();
+}
+
+/** Returns whether a replica has its data and follows its leader, although with a delay. */
+function onlyLags({ state, healing, behind }: ImpairedReplica): boolean {
+  return state === "lagging" && healing === undefined && behind !== null;
+}
+
+function nameOf({ group, table }: PartitionView): string {
+  return group === 0 ? "the control plane" : `partition ${group}${table === null ? "" : ` of ${table}`}`;
+}

@@ -90,6 +90,22 @@ test("a partition that has split is counted once the map knows, and reported if 
   assert.match(String(await checkCopies(world, lateBy(Infinity))), /^partition \d+ counts/);
 });
 
+// Seed 9060000044 used up its attempts within 200 ms, while the map still listed a replica that had been removed.
+test("a replica that is behind for a second is waited for, and one that stays behind is reported", async () => {
+  const cluster = await startSmallCluster();
+  const { world, operator } = cluster;
+  const { node } = lifeOf(cluster, "node-2");
+  const status = node.status.bind(node);
+  let behindUntil = world.time.now() + 1000;
+  node.status = () => {
+    const lag = Number(world.time.now() < behindUntil);
+    return { ...status(), groups: status().groups.map((group) => ({ ...group, applied: group.applied - lag })) };
+  };
+  assert.deepEqual(await checkCopies(world, operator), []);
+  behindUntil = Infinity;
+  assert.match(String(await checkCopies(world, operator)), /could not be compared/);
+});
+
 test("a group with too few replicas to compare or count is reported", async () => {
   const { world, operator } = await startSmallCluster();
   for (const node of ["node-2", "node-3"]) world.crashNode(node);

@@ -87,9 +87,13 @@ async function replicasOnceRecorded(world: World, operator: Operator, group: num
   }
 }
 
-/** Compares replicas at the same applied index, and retries if the group advances or moves. */
+/**
+ * Compares replicas at the same applied index, and retries after a pause if the group advances or moves. A replica that
+ * has just been removed stays behind, and the map lists it until the leader's next report.
+ */
 async function compareCopies(world: World, operator: Operator, group: number): Promise<string | undefined> {
   for (let comparison = 0; comparison < comparisonsMax; comparison++) {
+    if (comparison > 0) await world.advance(world.time.now() + pollPeriodMs);
     const { record, copies: before, hasQuorum } = await replicasOnceRecorded(world, operator, group);
     // The group's table has been deleted.
     if (record === undefined) return undefined;

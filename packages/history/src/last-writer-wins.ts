@@ -8,10 +8,10 @@
 //   read    input: none         output: the value, or null
 //   join    input: { source }   a new replica; when it returns, it has what `source` had when it began. It has no key
 //
-// Several writes may have the same value, and a write whose outcome is unknown may have any version. A read is always
-// explained by the oldest write that fits, so every reported anomaly is real.
+// Several writes may have the same value, and a write whose outcome is unknown may have any version, but only one.
+// A read is always explained by the oldest write that fits, so every reported anomaly is real.
 import { compareVersions, type ItemVersion } from "@azimuth/model/item-version.ts";
-import { groupByKey, type Operation } from "./history.ts";
+import { groupByKey, precedes, type Operation } from "./history.ts";
 import { nameOperation, verdictOf, type Anomaly, type Verdict } from "./verdict.ts";
 
 export interface WriteOutput {
@@ -81,6 +81,51 @@ function checkItem(
     if ("explanation" in after) return after;
     const { version } = boundByReplica.get(replica) ?? noBound;
     if (isJoin || compareVersions(after.version, version) > 0) boundByReplica.set(replica, after);
+  }
+  return checkUnknownWrites(sightingsOf(operations, states, (operation) => {
+    const replica = replicaOf(operation);
+    const joined = joins.filter((join) => replicaOf(join) === replica && join.invokeIndex < operation.returnIndex);
+    return `${replica} ${joined.length}`;
+  }));
+}
+
+/** The proof that a replica held a state during an operation. A replica that has joined again has another name. */
+interface Sighting {
+  readonly state: State;
+  readonly replica: string;
+  readonly by: Operation;
+}
+
+/** Returns the acknowledged writes, and the returned values that only one write can have stored. */
+function sightingsOf(
+  operations: readonly Operation[], states: readonly State[], replicaOf: (operation: Operation) => string,
+): readonly Sighting[] {
+  return operations.filter(({ outcome }) => outcome === "ok").flatMap((by) => {
+    const value = by.f === "read" ? by.output as string | null : (by.output as WriteOutput).old;
+    const sources = value === undefined ? [] : sourcesOf(by, value, states);
+    const held = [...(sources.length === 1 ? sources : []), ...states.filter(({ write }) => write === by)];
+    return held.map((state) => ({ state, replica: replicaOf(by), by }));
+  });
+}
+
+/** Checks that each write of unknown outcome has a version between what replicas held before it and after it. */
+function checkUnknownWrites(sightings: readonly Sighting[]): Anomaly | undefined {
+  const isBefore = (one: Sighting, other: Sighting): boolean =>
+    one.replica === other.replica && one.state !== other.state && precedes(one.by, other.by);
+  for (const [{ write }, own] of Map.groupBy(sightings, ({ state }) => state)) {
+    if (write?.outcome !== "unknown") continue;
+    const earlier = sightings.filter((other) => own.some((seen) => isBefore(other, seen)));
+    for (const later of sightings) {
+      const seen = own.find((each) => isBefore(each, later));
+      if (seen === undefined) continue;
+      const replaced = earlier.find(({ state }) =>
+        state === later.state || compareVersions(later.state.greatest, state.least) < 0);
+      if (replaced === undefined && later.state !== absent) continue;
+      const replacing = replaced && own.find((each) => isBefore(replaced, each));
+      const explanation = `${nameOperation(write)} got no response, but ${nameOperation(seen.by)} saw its result. ` +
+        `Then the replica held a state that is older than that write, as ${nameOperation(later.by)} shows.`;
+      return anomalyOf("item-went-back", explanation, later.by, [write, seen.by, replaced?.by, replacing?.by]);
+    }
   }
   return undefined;
 }

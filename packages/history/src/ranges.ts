@@ -7,7 +7,12 @@
 //
 // An eventually consistent range guarantees less: every element that it returns was inserted by a call that began
 // before the read ended.
+//
+// A change of unknown outcome excuses any single range, but takes effect at most once. So the presence of an element
+// with such a change must also be linearizable, with each strongly consistent range as a read.
 import { groupByKey, precedes, type Operation } from "./history.ts";
+import { checkLinearizable } from "./linearizable.ts";
+import { registerModel } from "./models/register.ts";
 import { nameOperation, nameProcess, verdictOf, type Anomaly, type Verdict } from "./verdict.ts";
 
 export type Element = string | number;
@@ -27,17 +32,22 @@ interface Changes {
 
 export function checkRanges(operations: Iterable<Operation>): Verdict {
   const anomalies: Anomaly[] = [];
+  const undecided: string[] = [];
   let count = 0;
   const byKey = groupByKey(operations);
   for (const [key, group] of byKey) {
     count += group.length;
     const changes = changesOf(group);
-    for (const range of group) {
-      if (range.f !== "range" || range.outcome !== "ok") continue;
-      for (const anomaly of checkRange(range, changes)) anomalies.push(key === "" ? anomaly : { ...anomaly, key });
+    const ranges = group.filter(({ f, outcome }) => f === "range" && outcome === "ok");
+    const found = ranges.flatMap((range) => checkRange(range, changes));
+    if (found.length === 0) {
+      const presence = checkLinearizable(presenceHistories(ranges, changes), registerModel);
+      if (presence.verdict === "unknown") undecided.push(presence.explanation);
+      found.push(...presence.anomalies);
     }
+    for (const anomaly of found) anomalies.push(key === "" ? anomaly : { ...anomaly, key });
   }
-  return verdictOf(anomalies, `${count} operations on ${byKey.size} collections`);
+  return verdictOf(anomalies, `${count} operations on ${byKey.size} collections`, undecided[0]);
 }
 
 function changesOf(operations: readonly Operation[]): Map<Element, Changes> {
@@ -121,6 +131,26 @@ function removedBefore(range: Operation, changes: Changes | undefined): Absence 
   });
   if (removal === undefined) return undefined;
   return { why: `which ${nameOperation(removal)} had removed before it began`, operations: [...before, removal] };
+}
+
+/** Returns a register's history for each element that has a change of unknown outcome. It holds the element or null. */
+function presenceHistories(
+  ranges: readonly Operation[], changesByElement: ReadonlyMap<Element, Changes>,
+): ReadonlyMap<string, readonly Operation[]> {
+  const historyByName = new Map<string, readonly Operation[]>();
+  for (const [element, { inserts, removes }] of changesByElement) {
+    const writes = [...inserts, ...removes].map((change): Operation =>
+      ({ ...change, f: "write", input: change.f === "insert" ? element : null, output: undefined }));
+    if (writes.every(({ outcome }) => outcome === "ok")) continue;
+    const reads = ranges.flatMap((range): Operation[] => {
+      const input = (range.input ?? {}) as RangeInput;
+      if (input.eventual === true || !isWithin(element, input)) return [];
+      const output = (range.output as readonly Element[]).includes(element) ? element : null;
+      return [{ ...range, f: "read", input: undefined, output }];
+    });
+    historyByName.set(`element ${element}`, [...writes, ...reads].sort((one, other) => one.id - other.id));
+  }
+  return historyByName;
 }
 
 function isWithin(element: Element, { from, to }: RangeInput): boolean {

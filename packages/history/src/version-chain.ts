@@ -231,6 +231,9 @@ function unexplainedRejections(chain: Chain): Anomaly[] {
     const { from } = inputOf(advance);
     firstTryFrom.set(from, Math.min(firstTryFrom.get(from) ?? Infinity, advance.invokeIndex));
   }
+  // An advance of unknown outcome cannot have replaced the last version before an operation that still saw it.
+  const [lastSeen] = (chain.versions.get(bounds.length)?.seenBy ?? [])
+    .toSorted((one, other) => other.invokeIndex - one.invokeIndex);
   for (const refused of chain.advances) {
     if (refused.outcome !== "refused") continue;
     const { from } = inputOf(refused);
@@ -238,10 +241,10 @@ function unexplainedRejections(chain: Chain): Anomaly[] {
     if (from > bounds.length) continue;
     const currentFrom = from === 0 ? -Infinity : (current?.latest?.returnIndex ?? Infinity);
     const next = bounds[from];
-    const currentUntil =
-      next === undefined ? (firstTryFrom.get(from) ?? Infinity) : next.earliest?.invokeIndex ?? -Infinity;
+    const currentUntil = next !== undefined ? next.earliest?.invokeIndex ?? -Infinity
+      : Math.max(firstTryFrom.get(from) ?? Infinity, lastSeen?.invokeIndex ?? -Infinity);
     if (currentFrom >= refused.invokeIndex || currentUntil <= refused.returnIndex) continue;
-    const witnesses = [current?.latest, next?.earliest].filter((operation) => operation !== undefined);
+    const witnesses = [current?.latest, next?.earliest ?? lastSeen].filter((operation) => operation !== undefined);
     anomalies.push({
       kind: "unexplained-refusal",
       explanation: `${nameOperation(refused)} was rejected, although version ${from} was there from before it began ` +

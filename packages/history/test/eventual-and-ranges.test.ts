@@ -108,3 +108,14 @@ test("a range keeps its order and its bounds", () => {
   assert.deepEqual(kindsOf(checkRanges([...inserts, range([2, 3], ["a", "z", "b", "é"])])), ["out-of-order"]);
   assert.deepEqual(kindsOf(checkRanges([...inserts, range([2, 3], ["a", "b"], { to: "a" })])), ["out-of-range"]);
 });
+
+test("a change without a response takes effect once, and stays in effect after a range has shown it", () => {
+  const kinds = (...history: Operation[]): string[] => kindsOf(checkRanges(history));
+  const inserted = [op("a", [0, Infinity], "insert", 5), range([1, 2], []), range([3, 5], [5])];
+  assert.deepEqual(kinds(...inserted, range([6, 7], [])), ["not-linearizable"]);
+  assert.deepEqual(kinds(...inserted, op("b", [6, 7], "remove", 5), range([8, 9], [5])), ["not-linearizable"]);
+  assert.deepEqual(kinds(stays, op("b", [2, Infinity], "remove", 5), range([3, 4], []), range([5, 6], [5])), ["not-linearizable"]);
+  for (const excused of [range([4, 7], []), range([6, 7], [], { eventual: true }), range([6, 7], [], { from: 6 })]) {
+    assert.deepEqual(kinds(...inserted, excused), []);
+  }
+});

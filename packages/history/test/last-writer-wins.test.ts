@@ -81,3 +81,23 @@ test("a new replica must have what its source had when it was added", () => {
     assert.deepEqual(story.read("B", value).anomalies(), expected);
   }
 });
+
+test("a write with an unknown outcome has one place among the versions once it has been read", () => {
+  const open = (): Story => {
+    const story = new Story();
+    story.begin("C", "u").info();
+    return story;
+  };
+  const wrong = [
+    open().read("A", "u").read("A", null),
+    open().write("A", "a", 1).read("A", "u").read("A", "a"),
+    open().read("A", "u").write("A", "a", 1).read("A", "u"),
+    open().write("A", "a", 5).read("A", "u").read("B", "u").write("B", "b", 3),
+  ];
+  for (const story of wrong) assert.deepEqual(story.anomalies(), ["item-went-back"]);
+  assert.deepEqual(open().write("A", "a", 1).read("A", "u").read("B", "a").write("A", "b", 2).read("B", "u").anomalies(), []);
+  assert.deepEqual(open().read("A", "u").write("A", "a", 1).write("B", "u", 2).read("A", "u").anomalies(), []);
+  const rejoined = open().read("A", "u");
+  rejoined.history.invoke("A", "join", { source: "B" }).ok();
+  assert.deepEqual(rejoined.read("A", null).anomalies(), []);
+});

@@ -251,6 +251,44 @@ test("against brute force over all serial orders, no small history gets a differ
   assert.ok(seen.ok > 500 && seen.violated > 300, JSON.stringify(seen));
 });
 
+test("a transaction without a response is whole once a part of it has been read", () => {
+  const open = t("a", [0, Infinity], "ax1 ay2");
+  const kindsAfter = (...texts: string[]): string[] =>
+    kindsOf(checkListAppend([open, ...texts.map((text, at) => t(`p${at}`, [2 * at + 1, 2 * at + 2], text))]));
+  assert.deepEqual(kindsAfter("rx[1] ry[]"), ["G-single"]);
+  assert.deepEqual(kindsAfter("rx[1]", "ry[]"), ["G-single-realtime"]);
+  assert.ok(kindsAfter("ax3 ay4", "rx[1 3]", "ry[4]").includes("G0"));
+  for (const valid of [["rx[1] ry[2]"], ["rx[] ry[]"], ["ry[]", "rx[1]"]]) assert.deepEqual(kindsAfter(...valid), []);
+});
+
+test("brute force agrees on transactions without a response that were applied wholly, partly or not at all", () => {
+  const seen = { ok: 0, violated: 0 };
+  for (let seed = 0; seed < 1500; seed++) {
+    const history = generateWithUnknowns(createSeededRandom(`unknown lists ${seed}`));
+    for (const model of ["serializable", "strict-serializable"] as const) {
+      const expected = hasSerialOrder(history, new Map(), model === "strict-serializable") ? "ok" : "violated";
+      assert.equal(checkListAppend(history, { model }).verdict, expected, `seed ${seed}, ${model}`);
+      seen[expected]++;
+    }
+  }
+  assert.ok(seen.ok > 500 && seen.violated > 200, JSON.stringify(seen));
+});
+
+/** Generates transactions that either read or write, as DynamoDB's do. One without a response loses some appends. */
+function generateWithUnknowns(random: Random): Operation[] {
+  const lists = { x: [] as number[], y: [] as number[], z: [] as number[] };
+  return Array.from({ length: 6 }, (_, at) => {
+    const keys = random.shuffle(["x", "y", "z"] as const).slice(0, random.between(1, 3));
+    const kind = random.pick(["read", "read", "write", "unknown"]);
+    const steps = keys.map((key) => {
+      if (kind === "read") return `r${key}[${lists[key].join(" ")}]`;
+      if (kind === "write" || random.chance(0.5)) lists[key].push(at);
+      return `a${key}${at}`;
+    });
+    return t(`p${at}`, [10 * at, kind === "unknown" ? Infinity : 10 * at + random.pick([1, 15])], steps.join(" "));
+  });
+}
+
 /** Sometimes truncates the result of a read. */
 function lie(one: Operation, random: Random): Operation {
   const output = (one.output as Step[]).map((step): Step => {
@@ -260,7 +298,7 @@ function lie(one: Operation, random: Random): Operation {
 }
 
 function hasSerialOrder(left: readonly Operation[], lists: ReadonlyMap<string, readonly number[]>, strict: boolean): boolean {
-  if (left.length === 0) return true;
+  if (left.every(({ outcome }) => outcome === "unknown")) return true;
   return left.some((one) => {
     if (strict && left.some((other) => precedes(other, one))) return false;
     const after = new Map(lists);

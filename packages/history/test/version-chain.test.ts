@@ -137,3 +137,9 @@ function asItemOperation(operation: Operation): Operation {
   const input: ItemInput = { item: { version: from + 1, token }, condition };
   return { ...operation, f: "put", input, output: undefined };
 }
+
+test("an advance without a response explains a rejection only if no later read still sees the old version", () => {
+  const history = [first, advance([2, Infinity], 1, "b"), advance([4, 6], 1, "c", "refused")];
+  assert.deepEqual(kindsOf(checkVersionChain([...history, read([5, 8], 1, "a")])), []);
+  assert.deepEqual(kindsOf(checkVersionChain([...history, read([7, 8], 1, "a")])), ["unexplained-refusal"]);
+});

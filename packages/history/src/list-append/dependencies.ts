@@ -6,12 +6,12 @@
 //   process   a client's transaction → the same client's next
 //   realtime  a transaction that had returned → one invoked after that
 //
-// Acknowledged appends that no transaction read come after all that were read. Real time would need n² edges; it is
-// enough to keep the frontier of returned transactions that no other returned one already follows, and link it to
-// each new one.
+// A transaction took effect if it was acknowledged or if any of its appends was read. Its appends that no transaction
+// read come after all that were read. Real time would need n² edges; it is enough to keep the frontier of returned
+// transactions that no other returned one already follows, and link it to each new one.
 import type { VersionOrder } from "./direct-anomalies.ts";
 import { nameProcess } from "../verdict.ts";
-import { nameTransaction, type AppendIndex, type Transaction } from "./transactions.ts";
+import { nameTransaction, type Append, type AppendIndex, type ListElement, type Transaction } from "./transactions.ts";
 
 export type EdgeKind = "ww" | "wr" | "rw" | "process" | "realtime";
 
@@ -37,27 +37,48 @@ export function buildGraph(
   const add: Add = (kind, from, to, label, why) => {
     if (from !== to) edges[from.node]?.push({ from: from.node, to: to.node, kind, label, why });
   };
-  for (const [key, ofKey] of appends.byKey) addListEdges(key, orderByKey.get(key)?.elements ?? [], ofKey, add);
+  const tookEffect = observedOrAcknowledged(transactions, appends, orderByKey);
+  const listByKey = listsOf(appends, orderByKey, new Set(tookEffect));
+  for (const list of listByKey.values()) addListEdges(list, add);
   for (const reader of transactions) {
     if (reader.outcome !== "ok") continue;
     const touched = new Set<string>();
     for (const step of reader.steps) {
       const isFirst = !touched.has(step.key);
       touched.add(step.key);
-      if (step.kind === "append" || !isFirst) continue;
-      addReadEdges(reader, step.key, step.list.length, step.list.at(-1), appends, orderByKey, add);
+      const list = listByKey.get(step.key);
+      if (step.kind === "read" && isFirst && list !== undefined) addReadEdges(reader, step.list, list, add);
     }
   }
-  const tookEffect = observedOrAcknowledged(transactions, appends, orderByKey);
   addProcessEdges(tookEffect, add);
   addRealtimeEdges(tookEffect, add);
   return { transactions, edges };
 }
 
 type Add = (kind: EdgeKind, from: Transaction, to: Transaction, label: string, why: () => string) => void;
-type AppendsOfKey = AppendIndex["byKey"] extends ReadonlyMap<string, infer Value> ? Value : never;
 
-function addListEdges(key: string, order: readonly (string | number)[], ofKey: AppendsOfKey, add: Add): void {
+interface List {
+  readonly key: string;
+  readonly ofKey: ReadonlyMap<ListElement, Append>;
+  /** The longest read. */
+  readonly order: readonly ListElement[];
+  /** The appends that took effect and that no transaction read. */
+  readonly unread: readonly (readonly [ListElement, Transaction])[];
+}
+
+function listsOf(
+  appends: AppendIndex, orderByKey: ReadonlyMap<string, VersionOrder>, tookEffect: ReadonlySet<Transaction>,
+): ReadonlyMap<string, List> {
+  return new Map([...appends.byKey].map(([key, ofKey]) => {
+    const order = orderByKey.get(key)?.elements ?? [];
+    const observed = new Set(order);
+    const unread = [...ofKey].map(([element, { transaction }]) => [element, transaction] as const)
+      .filter(([element, by]) => !observed.has(element) && by.outcome !== "failed" && tookEffect.has(by));
+    return [key, { key, ofKey, order, unread }];
+  }));
+}
+
+function addListEdges({ key, ofKey, order, unread }: List, add: Add): void {
   let previous: { readonly element: string | number; readonly by: Transaction } | undefined;
   for (const element of order) {
     const by = ofKey.get(element)?.transaction;
@@ -71,35 +92,22 @@ function addListEdges(key: string, order: readonly (string | number)[], ofKey: A
   }
   if (previous === undefined) return;
   const { element: last, by: lastBy } = previous;
-  for (const [element, by] of unobserved(order, ofKey)) {
+  for (const [element, by] of unread) {
     add("ww", lastBy, by, `ww ${key}`, () => `${nameTransaction(by)} appended ${element} to ${key}, which nobody ` +
       `read, hence after ${nameTransaction(lastBy)} had appended ${last}, which was read`);
   }
 }
 
-function unobserved(
-  order: readonly (string | number)[], ofKey: AppendsOfKey | undefined,
-): [string | number, Transaction][] {
-  const observed = new Set(order);
-  return [...(ofKey ?? [])]
-    .filter(([element, { transaction }]) => !observed.has(element) && transaction.outcome === "ok")
-    .map(([element, { transaction }]) => [element, transaction]);
-}
-
-function addReadEdges(
-  reader: Transaction, key: string, length: number, last: string | number | undefined,
-  appends: AppendIndex, orderByKey: ReadonlyMap<string, VersionOrder>, add: Add,
-): void {
-  const ofKey = appends.byKey.get(key);
-  const writer = last === undefined ? undefined : ofKey?.get(last)?.transaction;
+function addReadEdges(reader: Transaction, read: readonly ListElement[], list: List, add: Add): void {
+  const { key, ofKey, order, unread } = list;
+  const last = read.at(-1);
+  const writer = last === undefined ? undefined : ofKey.get(last)?.transaction;
   if (writer !== undefined) {
     add("wr", writer, reader, `wr ${key}`, () => `${nameTransaction(reader)} read ${last} from ${key}, which ` +
       `${nameTransaction(writer)} appended`);
   }
-  const order = orderByKey.get(key)?.elements ?? [];
-  const next = order[length];
-  const nexts: [string | number, Transaction | undefined][] =
-    next === undefined ? unobserved(order, ofKey) : [[next, ofKey?.get(next)?.transaction]];
+  const next = order[read.length];
+  const nexts = next === undefined ? unread : [[next, ofKey.get(next)?.transaction] as const];
   for (const [element, by] of nexts) {
     if (by === undefined) continue;
     add("rw", reader, by, `rw ${key}`, () => `${nameTransaction(reader)} read ${key} without ${element}, which ` +

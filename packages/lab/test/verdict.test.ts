@@ -59,7 +59,7 @@ async function bench() {
     Object.assign(end, real);
     return found;
   };
-  return { send, verdict, verdictWith };
+  return { session, send, verdict, verdictWith };
 }
 
 test("a write of any kind that a strong read misses is noticed", async () => {
@@ -83,6 +83,18 @@ test("a strong read of any kind that shows an old item, or none, is noticed", as
     }
     for (const body of old.slice(0, 2)) assert.match(verdictWith({ body }), /^violated/, JSON.stringify(read));
   }
+});
+
+test("a transaction without a response may be missing, until a read has shown a part of it", async () => {
+  const { session, send, verdictWith } = await bench();
+  for (const id of ["left", "right"]) await send(put(id, 1));
+  const body = await send(get("right", "strongly"));
+  await send(putTogether([put("left", 2), put("right", 2)]));
+  Object.assign(session.recording.calls.at(-1)?.end ?? {}, { outcome: "unknown" });
+  await send(get("left", "strongly"));
+  assert.match(verdictWith({ body: body.replace("right", "left") }), /^ok/);
+  await send(get("right", "strongly"));
+  assert.match(verdictWith({ body }), /^violated .*read → 1 .* on right/);
 });
 
 test("an eventual read may show an old item, but not one whose write was rejected", async () => {

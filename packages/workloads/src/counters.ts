@@ -1,6 +1,7 @@
 // The workload `counters`: all clients add 1 to shared counters with ADD, and read them. A read must return at least
 // the number of increments that were acknowledged before it began, and at most the number that were attempted before it
 // ended. The same holds at the end. This detects a write that is lost or applied twice, however often it was retried.
+// An increment without a response counts from when a returned sum includes it.
 import type { OpenOperation } from "@azimuth/history/recorder.ts";
 import type { Client } from "./client.ts";
 import { createTable, itemOf, record, recordUntilKnown, type Workload, type WorkloadContext } from "./workload.ts";
@@ -12,7 +13,7 @@ interface Count {
   /** Increments that may have happened. */
   attempted: number;
   acknowledged: number;
-  /** The acknowledged increment that returned the highest sum. */
+  /** The increment or read that returned the highest sum. */
   highest: { readonly sum: number; readonly open: OpenOperation } | undefined;
 }
 
@@ -25,6 +26,7 @@ export function createCountersWorkload(): Workload {
   async function increment(context: WorkloadContext, client: Client, counter: number): Promise<void> {
     const count = counts[counter] as Count;
     const key = `counter-${counter}`;
+    const { highest } = count;
     count.attempted++;
     const open = context.history.invoke(client.name, "add", 1, key);
     const result = await client.call("UpdateItem", {
@@ -40,6 +42,9 @@ export function createCountersWorkload(): Workload {
     if (result.kind === "ok") {
       count.acknowledged++;
       const sum = sumIn(result.body);
+      if (highest !== undefined && sum <= highest.sum) {
+        context.violated(`${key} was raised to ${sum} after it had been ${highest.sum}`, highest.open, open);
+      }
       if (sum > (count.highest?.sum ?? 0)) count.highest = { sum, open };
     } else if (result.kind !== "unknown") count.attempted--;
   }
@@ -47,14 +52,16 @@ export function createCountersWorkload(): Workload {
   async function read(context: WorkloadContext, client: Client, counter: number): Promise<void> {
     const count = counts[counter] as Count;
     const key = `counter-${counter}`;
-    const { acknowledged: atLeast, highest } = count;
+    const { acknowledged, highest } = count;
+    const atLeast = Math.max(acknowledged, highest?.sum ?? 0);
     const open = context.history.invoke(client.name, "read", null, key);
     const result = await client.call("GetItem", { TableName: table, Key: { id: { S: key } }, ConsistentRead: true });
     record(context, open, result, amountOf);
     if (result.kind !== "ok") return;
     const amount = amountOf(result.body);
+    if (amount > (count.highest?.sum ?? 0)) count.highest = { sum: amount, open };
     if (amount >= atLeast && amount <= count.attempted) return;
-    const what = `${key} read as ${amount}, with ${atLeast} acknowledged before and ${count.attempted} attempted`;
+    const what = `${key} read as ${amount}, with ${atLeast} confirmed before and ${count.attempted} attempted`;
     context.violated(what, amount < atLeast ? highest?.open : undefined, open);
   }
 
@@ -75,9 +82,10 @@ export function createCountersWorkload(): Workload {
         const input = { TableName: table, Key: { id: { S: key } }, ConsistentRead: true };
         const { body, open } = await recordUntilKnown(context, { f: "read", key, target: "GetItem", input }, amountOf);
         const value = amountOf(body);
-        if (value >= acknowledged && value <= attempted) continue;
-        const what = `${key} is ${value}, ${acknowledged} acknowledged, ${attempted} attempted`;
-        context.violated(what, value < acknowledged ? highest?.open : undefined, open);
+        const atLeast = Math.max(acknowledged, highest?.sum ?? 0);
+        if (value >= atLeast && value <= attempted) continue;
+        const what = `${key} is ${value}, ${atLeast} confirmed, ${attempted} attempted`;
+        context.violated(what, value < atLeast ? highest?.open : undefined, open);
       }
     },
   };

@@ -1,6 +1,7 @@
 // The workload `transfers`: a bank whose transfers are transactions over several tables. Each consists of the debit, if
 // the account has the money, the credit, and a receipt. Whenever all accounts are read in one transaction, their total
 // must be the initial one, and no account may be overdrawn. A receipt must exist exactly if its transfer was applied.
+// That includes a transfer without a response, so the final balances must follow from the receipts.
 import type { OpenOperation } from "@azimuth/history/recorder.ts";
 import type { CallResult, Client } from "./client.ts";
 import {
@@ -21,6 +22,8 @@ interface TransactGetResponse {
 }
 
 interface Transfer {
+  /** What it adds to each account. */
+  readonly changes: readonly number[];
   readonly open: OpenOperation;
   /** True if the transfer was acknowledged, false if it was not applied, and undefined if unknown. */
   readonly done: boolean | undefined;
@@ -45,7 +48,8 @@ export function createTransfersWorkload(): Workload {
     const amount = { N: String(random.between(1, 60)) };
     const value = { id, from: from.Key.id.S, to: to.Key.id.S, amount: amount.N };
     const open = history.invoke(client.name, "transfer", value);
-    known.set(id, { open, done: undefined });
+    const changes = accountKeys.map((key) => Number(amount.N) * (Number(key === to) - Number(key === from)));
+    known.set(id, { changes, open, done: undefined });
     const update = (account: (typeof accountKeys)[number], sign: "+" | "-") => ({
       Update: {
         ...account,
@@ -64,15 +68,17 @@ export function createTransfersWorkload(): Workload {
     const TransactItems = random.shuffle([update(from, "-"), update(to, "+"), receipt]);
     const token = random.chance(0.5) ? { ClientRequestToken: id } : {};
     const result = await client.call("TransactWriteItems", { TransactItems, ...token });
-    known.set(id, { open, done: recordResult(context, open, result, () => value) });
+    known.set(id, { changes, open, done: recordResult(context, open, result, () => value) });
   }
 
-  async function readTogether(context: WorkloadContext, client: Client): Promise<boolean> {
+  async function readTogether(context: WorkloadContext, client: Client): Promise<readonly number[] | undefined> {
     const open = context.history.invoke(client.name, "read-all", null);
     const result = await client.call("TransactGetItems", { TransactItems: accountKeys.map((name) => ({ Get: name })) });
     recordResult(context, open, result, balancesIn);
-    if (result.kind === "ok") audit(context, balancesIn(result.body), open);
-    return result.kind === "ok";
+    if (result.kind !== "ok") return undefined;
+    const balances = balancesIn(result.body);
+    audit(context, balances, open);
+    return balances;
   }
 
   function audit(context: WorkloadContext, balances: readonly number[], open: OpenOperation): void {
@@ -97,18 +103,42 @@ export function createTransfersWorkload(): Workload {
       }
     },
     async check(context) {
-      while (!(await readTogether(context, context.clients[0] as Client))) await context.time.sleep(500);
-      for (const [id, { done, open }] of known) {
-        if (done === undefined) continue;
-        const input = { TableName: receipts, Key: { id: { S: id } }, ConsistentRead: true };
-        const what = { f: "read", key: id, target: "GetItem", input };
-        const receipt = await recordUntilKnown(context, what, (body) => itemOf<object>(body) ?? null);
-        if ((itemOf<object>(receipt.body) !== undefined) === done) continue;
-        const problem = done ? "acknowledged and is lost" : "rejected but was applied";
-        context.violated(`${id} was ${problem}`, open, receipt.open);
+      const applied = new Set<Transfer>();
+      await readReceipts(context, [...known], applied);
+      for (;;) {
+        const balances = await readTogether(context, context.clients[0] as Client);
+        const { size } = applied;
+        // A transfer without a response may still take effect, so the receipts must be the same before and after.
+        const unknown = [...known].filter(([, each]) => each.done === undefined && !applied.has(each));
+        await readReceipts(context, unknown, applied);
+        if (balances !== undefined && applied.size === size) return compareWithReceipts(context, balances, applied);
+        await context.time.sleep(500);
       }
     },
   };
+}
+
+/** Adds the transfers that have a receipt to `applied`, and reports those whose response said otherwise. */
+async function readReceipts(
+  context: WorkloadContext, transfers: readonly (readonly [string, Transfer])[], applied: Set<Transfer>,
+): Promise<void> {
+  for (const [id, transfer] of transfers) {
+    const input = { TableName: receipts, Key: { id: { S: id } }, ConsistentRead: true };
+    const what = { f: "read", key: id, target: "GetItem", input };
+    const receipt = await recordUntilKnown(context, what, (body) => itemOf<object>(body) ?? null);
+    if (itemOf<object>(receipt.body) !== undefined) applied.add(transfer);
+    if (transfer.done === undefined || transfer.done === applied.has(transfer)) continue;
+    const problem = transfer.done ? "acknowledged and is lost" : "rejected but was applied";
+    context.violated(`${id} was ${problem}`, transfer.open, receipt.open);
+  }
+}
+
+function compareWithReceipts(
+  context: WorkloadContext, balances: readonly number[], applied: ReadonlySet<Transfer>,
+): void {
+  const expected = balances.map((_, at) => [...applied].reduce((sum, { changes }) => sum + changes[at]!, initial));
+  if (expected.every((balance, at) => balance === balances[at])) return;
+  context.violated(`the balances are ${balances.join(", ")}, but the receipts give ${expected.join(", ")}`);
 }
 
 /** Records the result. Returns true if the call was applied, false if it was not, and undefined if unknown. */

@@ -2,6 +2,7 @@
 // eventual read must return a state that its item has had, and the load's transactions must be strictly serializable.
 import { explainAsSvg } from "@azimuth/history/explain-svg.ts";
 import { explainAsText } from "@azimuth/history/explain-text.ts";
+import type { Operation } from "@azimuth/history/history.ts";
 import { checkLinearizable } from "@azimuth/history/linearizable.ts";
 import { checkListAppend } from "@azimuth/history/list-append.ts";
 import type { Verdict } from "@azimuth/history/verdict.ts";
@@ -24,6 +25,8 @@ export interface RunVerdict {
 
 /** The search limit for each item, so that a verdict takes seconds at most. */
 const stepsMax = 300_000;
+/** The most transactions without a response that are followed up for each item. Each costs a search. */
+const openTransactionsMax = 8;
 
 export function checkRun(recording: Recording, at: number): RunVerdict {
   const { verdicts, sentences } = checkHistories(recording, at);
@@ -45,7 +48,7 @@ function checkHistories(recording: Recording, at: number): { verdicts: Verdict[]
   const tables = new KnownTables(recording, at);
   const [all, ofLists] = [itemHistories(recording, at, tables), listHistory(recording, at)];
   const isList = ({ name }: ItemHistory): boolean => ofLists.length > 0 && /^list-\d+-\d+$/.test(name);
-  const items = all.filter((item) => !isList(item));
+  const items = withSeenTransactions(all.filter((item) => !isList(item)));
   const verdicts = items.map(checkItem);
   const calls = (kind: "strong" | "eventual"): number =>
     new Set(items.flatMap((item) => item[kind].map(({ id }) => id))).size;
@@ -65,6 +68,30 @@ function checkHistories(recording: Recording, at: number): { verdicts: Verdict[]
   }
   for (const [name, reason] of tables.leftOut) sentences.push(`Left out: the table ${name}, because it ${reason}.`);
   return { verdicts, sentences };
+}
+
+/**
+ * Connects the parts of each transaction without a response, because items are checked one by one. If a call on one
+ * item cannot be explained without the transaction, then all of its parts had taken effect when that call returned.
+ */
+function withSeenTransactions(items: readonly ItemHistory[]): readonly ItemHistory[] {
+  const witnessById = new Map<number, Operation>();
+  for (const item of items) {
+    const check = (strong: ItemOperation[]): Verdict => checkItem({ ...item, strong, eventual: [] });
+    const open = item.transacted.filter(({ outcome }) => outcome === "unknown");
+    if (open.length === 0 || check(item.strong).verdict !== "ok") continue;
+    for (const { id } of open.slice(0, openTransactionsMax)) {
+      const witness = check(item.strong.filter((other) => other.id !== id)).anomalies[0]?.culprit;
+      if (witness && witness.returnIndex < (witnessById.get(id)?.returnIndex ?? Infinity)) witnessById.set(id, witness);
+    }
+  }
+  const settled = (part: ItemOperation): ItemOperation => {
+    const witness = witnessById.get(part.id);
+    if (witness === undefined) return part;
+    const { returnIndex, returnTime } = witness;
+    return { ...part, process: `${part.process}, seen by ${witness.process}`, outcome: "ok", returnIndex, returnTime };
+  };
+  return items.map((item) => ({ ...item, strong: item.strong.map(settled) }));
 }
 
 function checkItem({ strong, eventual }: ItemHistory): Verdict {

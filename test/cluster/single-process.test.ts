@@ -63,11 +63,10 @@ test("a paused router holds its requests, and a killed one breaks its connection
   withCluster({ inMemory: true }, async (cluster) => {
     const health = `${cluster.endpoint}/health`;
     await cluster.pause("router-1");
-    // Unlike /health, this path does not depend on the router's first pings.
-    const held = fetch(cluster.endpoint);
+    const held = fetch(health);
     await assert.rejects(fetch(health, { signal: AbortSignal.timeout(300) }), { name: "TimeoutError" });
     await cluster.resume("router-1");
-    assert.match(await (await held).text(), /^healthy: /);
+    assert.equal(await (await held).text(), "healthy");
     const address = { host: "127.0.0.1", port: Number(new URL(health).port) };
     const socket = connect(address).on("error", () => undefined).resume();
     await once(socket, "connect");
@@ -117,7 +116,7 @@ test("a cluster in memory loads no native module, and after its stop nothing kee
   const { native, status, directory } = JSON.parse(await node("--input-type=module", "--eval", `
     const { startSingleProcess } = await import(${JSON.stringify(entry)});
     const { endpoint, directory, stop } = await startSingleProcess({ inMemory: true, port: 0, consolePort: 0 });
-    const { status } = await fetch(endpoint);
+    const { status } = await fetch(endpoint + "/health");
     const native = process.report.getReport().sharedObjects.filter((path) => /\\.(node|bare)$/.test(path));
     await stop();
     console.log(JSON.stringify({ native, status, directory }));

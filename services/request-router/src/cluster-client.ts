@@ -6,10 +6,12 @@ import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { Member } from "@azimuth/foundation/members.ts";
 import { ClusterConnection } from "@azimuth/cluster/connection.ts";
 import { createDispatcher } from "@azimuth/cluster/delivery/dispatch.ts";
+import { controlGroup } from "@azimuth/cluster/map/cluster-map.ts";
 import { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
 import { createNodeNames, nodesKnownTo } from "@azimuth/cluster/map/node-names.ts";
 import { RelayingTransport } from "@azimuth/cluster/relay/relaying-transport.ts";
 import type { Avoidance } from "@azimuth/operator/router-choice.ts";
+import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import { createRequester } from "@azimuth/rpc/requests.ts";
 import type { Transport } from "@azimuth/rpc/transport.ts";
 import { NodeRanks } from "./gray-failures/node-ranks.ts";
@@ -47,7 +49,7 @@ export function connectToCluster(deps: ClusterClientDeps, config: ClusterClientC
   const reachability = createReachability({
     clock, random: random.split("reachability"), expired,
     requester: createRequester({ transport, clock, random: random.split("requests") }),
-    nodes: knownNodes,
+    nodes: () => nodesToPing(follower, config.members),
     ranks,
     pinged() {
       readiness.observe();
@@ -84,4 +86,16 @@ export function connectToCluster(deps: ClusterClientDeps, config: ClusterClientC
     return slowZone.isSlow ? "slow-zone" : undefined;
   };
   return { cluster, canServe, avoidance, reached, readiness, requester, transport, services };
+}
+
+/**
+ * Returns the nodes whose responses decide the router's health. The first maps of a new cluster list only the nodes
+ * that have registered. Until those include the control plane's, the other members count too; otherwise one zone would
+ * be a majority, and the next registration would make the router unhealthy until it had pinged that node.
+ */
+function nodesToPing(follower: MapFollower, members: readonly Member[]): readonly KnownNode[] {
+  const known = nodesKnownTo(follower, members);
+  const voters = follower.group(controlGroup)?.voters ?? [];
+  if (voters.every((replica) => follower.node(nodeOfReplica(replica)) !== undefined)) return known;
+  return [...known, ...members.filter((member) => !known.some(({ name }) => name === member.name))];
 }

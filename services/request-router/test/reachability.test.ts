@@ -2,11 +2,14 @@
 // router reports about its health. It runs whole clusters on virtual time, with several seeds each.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { silentLogger } from "@azimuth/foundation/logger.ts";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { ResponseMessage } from "@azimuth/rpc/messages.ts";
 import type { Requester, RequestResult } from "@azimuth/rpc/requests.ts";
+import type { Transport } from "@azimuth/rpc/transport.ts";
 import { World } from "@azimuth/simulation/world/world.ts";
+import { connectToCluster } from "../src/cluster-client.ts";
 import { createReachability, type KnownNode } from "../src/reachability.ts";
 
 const seeds = 6;
@@ -123,6 +126,50 @@ test("a router without a cluster, or with one zone of three, is not ready", asyn
   world.crashNode("node-2");
   await world.advance(20_000);
   assert.ok(!isReady(world, "router-1"));
+});
+
+/** Connects a router to a new cluster of three zones. The test delivers its maps and the responses of `reachable`. */
+function forming(reachable: readonly string[]) {
+  const members = [1, 2, 3].map((number) => ({ number, name: `node-${number}`, zone: `az-${number}`, endpoint: "" }));
+  let now = 0;
+  const pinged: string[] = [];
+  const { cluster: { follower }, canServe, requester, services } = connectToCluster({
+    clock: { now: () => now, after: () => ({ cancel() {} }) } as unknown as Clock, random: createSeededRandom(1), log: silentLogger,
+    transport: { send: (to: string) => pinged.push(to) } as unknown as Transport,
+  }, { zone: "az-1", members, maskGrayFailures: false });
+  return {
+    canServe,
+    /** Runs a round of pings after the earlier responses have expired, and returns who was pinged. */
+    round() {
+      now += 3000;
+      services.at(-1)?.start?.();
+      for (const name of pinged) if (reachable.includes(name)) requester.handleResponse(name, {} as ResponseMessage);
+      return pinged.splice(0);
+    },
+    register: (count: number, voters = [1, 2, 3]) => follower.applyDelta({
+      ...follower.map(), clusterId: "new", revision: follower.map().revision + 1, since: 0, full: true,
+      nodes: members.slice(0, count), control: { partition: 0, voters, learners: [] }, credentials: [{ accessKeyId: "KEY" }],
+      deleted: { nodes: [], tables: [], partitions: [], credentials: [] },
+    } as never),
+  };
+}
+
+test("a router's health does not change while the founding nodes register one by one", () => {
+  for (const reachable of [["node-1", "node-2", "node-3"], ["node-1", "node-3"], ["node-1"]]) {
+    const { canServe, round, register } = forming(reachable);
+    round();
+    for (const count of [1, 2, 3]) {
+      register(count);
+      assert.equal(canServe(), reachable.length > 1, `${count} registered, ${reachable.length} reachable`);
+      round();
+    }
+  }
+});
+
+test("a founding node that has left the cluster is no longer pinged", () => {
+  const { round, register } = forming([]);
+  register(2, [1, 2]);
+  assert.deepEqual(round(), ["node-1", "node-2"]);
 });
 
 /** Creates the tracker alone: the test responds to its pings and advances time. */

@@ -1,7 +1,8 @@
 // Keeps the cluster's root access key in a shared credentials file of AWS, which other containers read. The endpoint
 // serves requests without that file, so a failure to refresh it is reported and retried, and never ends the process.
-import { readFileSync, renameSync, writeFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import type { Credentials } from "@azimuth/auth/sign-request.ts";
+import { replaceDurably } from "@azimuth/foundation/real-durability.ts";
 
 export class CredentialsFile {
   readonly #path: string;
@@ -17,8 +18,7 @@ export class CredentialsFile {
   write({ accessKeyId, secretAccessKey }: Credentials): void {
     const text = `[default]\naws_access_key_id=${accessKeyId}\naws_secret_access_key=${secretAccessKey}\n`;
     if (this.#read() === text) return;
-    writeFileSync(`${this.#path}.new`, text);
-    renameSync(`${this.#path}.new`, this.#path);
+    replaceDurably(this.#path, text);
   }
 
   /** Writes the key that `find` returns, if any. It never rejects, and reports only the first of several failures. */

@@ -150,6 +150,7 @@ test("a folder that cannot work is refused with its cause", needsOpenssl, () => 
     [without("tls.key"), /tls.key is missing/], [without("tls.crt"), /tls.crt is missing/],
     [without("ca.crt"), /its authority must be in ca.crt/], [{ "authority.pem": ca.cert }, /authority-key.pem is missing/],
     [{ "notes.txt": "" }, /no tls.crt or authority.pem/], [{ ...good, "tls.key": ca.key }, /tls.key is not the key of tls.crt/],
+    [{ "authority.pem": "", "authority-key.pem": "" }, /authority.pem is empty, as after a power cut; restore it, or delete/],
     [{ ...good, "tls.crt": btoa(ca.cert) }, /tls.crt contains no PEM certificate/], [{ ...good, "tls.key": "" }, /no PEM private key/],
     [{ ...good, "ca.crt": ca.cert + ca.cert.slice(0, 99) }, /ca.crt contains a damaged certificate/],
     [{ ...good, "tls.key": String(encrypted) }, /passphrase/],

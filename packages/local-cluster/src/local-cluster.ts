@@ -14,7 +14,7 @@ import type { FetchJson } from "@azimuth/operator/http.ts";
 import { optionDefaults, type ClusterOptions } from "@azimuth/operator/options.ts";
 import { rootKeyIn } from "@azimuth/operator/options/root-key-variables.ts";
 import { loadRocksDb, UnusableSystemError } from "@azimuth/storage/rocksdb-binding.ts";
-import { ensureAuthority } from "@azimuth/foundation/tls/real-tls-folder.ts";
+import { ensureAuthority, removeEmptyAuthority } from "@azimuth/foundation/tls/real-tls-folder.ts";
 import { instanceWithAuthority } from "@azimuth/foundation/tls/tls-flags.ts";
 import { awaitService, type AwaitOptions } from "./await-service.ts";
 import { createDeclaredTables, forgetDeclaredTables, readDeclaredTables } from "./declared-tables.ts";
@@ -25,7 +25,8 @@ import { killOrphans } from "./orphans.ts";
 import { lenientTableWarnings, withLeniencyAdvice } from "./lenient-tables.ts";
 import { agentReport, allProcesses, askAgent, fetchJsonOf, spawnAgent } from "./local-agent.ts";
 import {
-  agentName, forgetInMemoryData, makeDirectory, readLocalCluster, tlsFolder, writeCredentials, writeLocalCluster,
+  agentName, forgetInMemoryData, hasEmptyPlan, makeDirectory, readLocalCluster, tlsFolder, writeCredentials,
+  writeLocalCluster,
   type Credentials,
 } from "./local-files.ts";
 import { localTopology, planLocalCluster, startingFile, type LocalCluster } from "./local-plan.ts";
@@ -117,6 +118,7 @@ async function startOrRepair(options: StartOptions): Promise<StartedCluster> {
     const release = await lockDirectory(directory, (pid) =>
       options.notify?.(`Another command (process ${pid}) is using ${directory}; waiting for it.`));
     try {
+      recoverFromPowerCut(options);
       const last = readLocalCluster(directory);
       const fetchJson = fetchJsonOf(directory);
       const report = last === undefined ? undefined : await agentReport(fetchJson, last);
@@ -138,6 +140,17 @@ async function startOrRepair(options: StartOptions): Promise<StartedCluster> {
     }
   } catch (error) {
     throw explainFileError(error, directory);
+  }
+}
+
+/** Handles the files that an older version had not synced when the power failed. */
+function recoverFromPowerCut({ directory, notify }: StartOptions): void {
+  if (removeEmptyAuthority(tlsFolder(directory))) {
+    ensureAuthority(tlsFolder(directory));
+    notify?.("The certificate authority was empty, as after a power cut, so the cluster has a new one.");
+  }
+  if (hasEmptyPlan(directory)) {
+    notify?.("cluster.json is empty, as after a power cut, so the options of the last start must be given again.");
   }
 }
 

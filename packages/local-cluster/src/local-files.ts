@@ -1,9 +1,8 @@
 // Reads and writes the files of a local cluster's directory: cluster.json (the processes and ports of the last start,
 // called its plan), credentials (an AWS shared-credentials file, readable by its owner only), pids, and logs.
-import {
-  chmodSync, existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync,
-} from "node:fs";
+import { chmodSync, existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { replaceDurably, writeDurably } from "@azimuth/foundation/real-durability.ts";
 import { keepToOwner, makeFolders } from "@azimuth/foundation/real-folders.ts";
 import { declaredTablesFile } from "@azimuth/harness/tables/create-tables.ts";
 import { regionNamesOf } from "@azimuth/operator/regions/region-sources.ts";
@@ -40,6 +39,11 @@ export function readLocalCluster(directory: string): LocalCluster | undefined {
   }
 }
 
+/** Returns whether cluster.json is empty, as a power cut left it in versions up to 0.7. */
+export function hasEmptyPlan(directory: string): boolean {
+  return statSync(clusterFile(directory), { throwIfNoEntry: false })?.size === 0;
+}
+
 /**
  * Creates the directory with a .gitignore that covers all of it, because it will hold a secret key, often inside a
  * user's project.
@@ -47,7 +51,7 @@ export function readLocalCluster(directory: string): LocalCluster | undefined {
 export function makeDirectory(directory: string): void {
   if (existsSync(directory)) return;
   makeFolders(directory);
-  writeFileSync(join(directory, ".gitignore"), ignoreAll);
+  writeDurably(join(directory, ".gitignore"), ignoreAll);
 }
 
 export function writeLocalCluster(directory: string, cluster: LocalCluster): void {
@@ -56,15 +60,14 @@ export function writeLocalCluster(directory: string, cluster: LocalCluster): voi
     makeFolders(archivePath(directory, region));
     keepToOwner(archivePath(directory, region));
   }
-  const temporary = `${clusterFile(directory)}.new`;
-  writeFileSync(temporary, `${JSON.stringify(cluster, undefined, 2)}\n`);
-  renameSync(temporary, clusterFile(directory));
+  replaceDurably(clusterFile(directory), `${JSON.stringify(cluster, undefined, 2)}\n`);
 }
 
 export function writeCredentials(directory: string, { accessKeyId, secretAccessKey }: Credentials): void {
   const text = `[default]\naws_access_key_id = ${accessKeyId}\naws_secret_access_key = ${secretAccessKey}\n`;
   const path = credentialsFile(directory);
-  writeFileSync(path, text, { mode: 0o600 });
+  // The file is not replaced, because a container may have mounted it.
+  writeDurably(path, text, { mode: 0o600 });
   chmodSync(path, 0o600);
 }
 

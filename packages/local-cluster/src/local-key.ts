@@ -2,8 +2,9 @@
 // file, in `key-reference`, where nodes and routers look it up.
 import { existsSync, readdirSync } from "node:fs";
 import { join, resolve, sep } from "node:path";
+import { replaceDurably } from "@azimuth/foundation/real-durability.ts";
 import {
-  KeyProblem, makeClusterKey, readClusterKey, referredFile, replaceFile,
+  KeyProblem, makeClusterKey, readClusterKey, referredFile,
 } from "@azimuth/storage/encryption/real-cluster-key.ts";
 import { hasDataKey, readDataKey } from "@azimuth/storage/encryption/real-data-key.ts";
 import { regionFolders } from "./local-files.ts";
@@ -64,7 +65,7 @@ export function settleKey({ directory, keyFile, notify }: KeySpec): void {
   } catch (error) {
     throw error instanceof KeyProblem ? new ClusterError(error.message) : error;
   }
-  if (file !== known) replaceFile(keyReference(directory), `${file}\n`);
+  if (file !== known) replaceDurably(keyReference(directory), `${file}\n`, { mode: 0o600 });
 }
 
 /** Returns the data folders of all nodes, including those that removed nodes left behind. */

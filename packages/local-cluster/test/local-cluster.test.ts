@@ -2,9 +2,9 @@
 // life cycle of the processes, not the database in them.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import fs, { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { test, type TestContext } from "node:test";
 import { createFetchJson } from "@azimuth/operator/http-client.ts";
 import { until } from "../../../test/wait.ts";
@@ -129,7 +129,7 @@ test("a start keeps the injected faults that do not affect clients, and writes t
 
 test("a start reports a full disk, and restarts everything once there is space", async (context) => {
   const options = setUp(context, { "storage-node": `
-    import { existsSync } from "node:fs";
+    import fs, { existsSync } from "node:fs";
     if (existsSync(new URL("full", import.meta.url))) {
       console.error("No space left on device");
       process.exit(70);
@@ -162,7 +162,7 @@ test("two starts concurrently in one directory create one cluster, which both fi
 test("a port that was lost between its choice and its use is replaced", async (context) => {
   // The first console finds its port taken, as when another program was faster.
   const options = setUp(context, { console: `
-    import { existsSync, writeFileSync } from "node:fs";
+    import fs, { existsSync, writeFileSync } from "node:fs";
     const been = new URL("been", import.meta.url);
     if (!existsSync(been)) {
       writeFileSync(been, "");
@@ -214,4 +214,44 @@ test("a later start keeps the archive that was named, and a reset warns of its b
   const words = cluster.processes.find(({ kind }) => kind === "storage-node")?.arguments.join(" ");
   assert.match(words ?? "", /--bucket backups=\/srv\/backups --archive backups/);
   assert.match(azimuth(options.directory, "reset").stdout, /bucket backups remain; `azimuth recover` reads them/);
+});
+
+test("a first start syncs the content and the name of everything that the next start needs", async (context) => {
+  const options = setUp(context);
+  const directory = join(options.directory, "new", "data");
+  const { fsyncSync, openSync } = fs;
+  const pathByDescriptor = new Map<number, string>();
+  /** What a power cut would leave, by inode: a file's text, or a folder's names. */
+  const durable = new Map<number, string | string[]>();
+  context.mock.method(fs, "openSync", (...args: Parameters<typeof openSync>) => {
+    const descriptor = openSync(...args);
+    pathByDescriptor.set(descriptor, String(args[0]));
+    return descriptor;
+  });
+  context.mock.method(fs, "fsyncSync", (descriptor: number) => {
+    const path = pathByDescriptor.get(descriptor)!;
+    durable.set(statSync(path).ino, statSync(path).isDirectory() ? fs.readdirSync(path) : readFileSync(path, "utf8"));
+    fsyncSync(descriptor);
+  });
+  await startLocalCluster({ ...options, directory, keyFile: join(options.directory, "keys", "key") });
+  await stopLocalCluster(directory);
+  for (const name of ["cluster.json", "tls/authority.pem", "tls/authority-key.pem", "credentials", "key-reference", "../../keys/key"]) {
+    const file = join(directory, name);
+    assert.equal(durable.get(statSync(file).ino), readFileSync(file, "utf8"), name);
+    for (let path = file; path !== options.directory; path = dirname(path)) {
+      assert.ok(durable.get(statSync(dirname(path)).ino)?.includes(basename(path)), `${path} has no durable name`);
+    }
+  }
+});
+
+test("a folder whose unsynced files were emptied by a power cut starts, and says what was lost", async (context) => {
+  const options = setUp(context);
+  const { directory } = options;
+  mkdirSync(join(directory, "tls"));
+  for (const name of ["cluster.json", "tls/authority.pem", "tls/authority-key.pem", "credentials"]) writeFileSync(join(directory, name), "");
+  const messages: string[] = [];
+  await startLocalCluster({ ...options, notify: (message) => messages.push(message) });
+  assert.match(messages.join("\n"), /^The certificate authority was empty.*\ncluster.json is empty/);
+  assert.match(readFileSync(join(directory, "tls", "authority.pem"), "utf8"), /BEGIN CERTIFICATE/);
+  assert.equal(readCredentials(directory)?.accessKeyId, "KEY");
 });

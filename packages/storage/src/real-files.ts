@@ -5,11 +5,11 @@
 // grow by steps of written zeros, so that most syncs need not update the file's metadata; the zeros after the last
 // append are truncated when the file is closed, and after a crash a reader finds them. Nothing is retried: after a
 // failed sync the kernel may have dropped the very pages it failed to write.
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { assert } from "@azimuth/foundation/assert.ts";
+import { durabilityOf, thisSystem, type DiskSystem, type Durability } from "@azimuth/foundation/real-durability.ts";
 import { makeFolders } from "@azimuth/foundation/real-folders.ts";
 import type { AppendFile, Files } from "./files.ts";
-import { durabilityOf, thisSystem, type DiskSystem, type Durability } from "./real-durability.ts";
 
 const growthBytes = 1024 * 1024;
 const zeros = Buffer.alloc(growthBytes);
@@ -41,10 +41,7 @@ export function createRealFiles({ directory, onFatal, system = thisSystem }: Rea
   };
 
   fatally(() => {
-    const firstNew = makeFolders(directory, fs);
-    for (let path = directory; firstNew !== undefined && path.length >= firstNew.length; path = dirname(path)) {
-      durability.syncDirectory(dirname(path));
-    }
+    makeFolders(directory, system);
     // A temporary file left by a crash during an atomic write was never part of the content.
     for (const name of fs.readdirSync(directory)) {
       if (name.endsWith(temporarySuffix)) fs.unlinkSync(join(directory, name));

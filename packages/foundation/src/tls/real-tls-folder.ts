@@ -2,9 +2,10 @@
 // layouts: authority.pem and authority-key.pem, or a Kubernetes Secret's tls.crt, tls.key and ca.crt. The files are
 // read at every new connection, so they can be replaced while the process runs.
 import { generateKeyPairSync, type KeyObject } from "node:crypto";
-import { existsSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, renameSync, rmSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import type { Logger } from "../logger.ts";
+import { syncFolder, writeDurably } from "../real-durability.ts";
 import { makeFolders } from "../real-folders.ts";
 import { fileBytesMax, readInputFile } from "../real-input-file.ts";
 import { type Identity, type IdentityFiles, parseIdentity, type PemFile } from "./identity.ts";
@@ -15,7 +16,6 @@ export class TlsFolderError extends Error {}
 
 export const dayMs = 86_400_000;
 const authorityLifeMs = 7300 * dayMs;
-const synced = { encoding: "utf8", flush: true } as const;
 const authorityLayout = { cert: "authority.pem", key: "authority-key.pem", ca: undefined } as const;
 const secretLayout = { cert: "tls.crt", key: "tls.key", ca: "ca.crt" } as const;
 
@@ -63,13 +63,29 @@ export function ensureAuthority(folder: string): void {
   try {
     const key = newKey();
     const life = { fromMs: Date.now() - dayMs, untilMs: Date.now() + authorityLifeMs };
-    writeFileSync(join(draft, authorityLayout.key), pemOf(key), { ...synced, mode: 0o600 });
-    writeFileSync(join(draft, authorityLayout.cert), writeCertificate({ key, hosts: [], ...life }), synced);
+    writeDurably(join(draft, authorityLayout.key), pemOf(key), { mode: 0o600 });
+    writeDurably(join(draft, authorityLayout.cert), writeCertificate({ key, hosts: [], ...life }));
     renameSync(draft, folder);
   } catch (error) {
     rmSync(draft, { recursive: true, force: true });
     if (layoutOf(folder) === undefined) throw error;
   }
+  syncFolder(dirname(resolve(folder)));
+}
+
+/**
+ * Deletes a folder that has only an empty authority, as a power cut left it in versions up to 0.7. Returns whether it
+ * did. The caller must exclude other processes, which could be creating a new one.
+ */
+export function removeEmptyAuthority(folder: string): boolean {
+  if (layoutOf(folder) !== authorityLayout) return false;
+  const isEmptyFile = (name: string): boolean => {
+    const file = statSync(join(folder, name), { throwIfNoEntry: false });
+    return file?.isFile() === true && file.size === 0;
+  };
+  if (!isEmptyFile(authorityLayout.cert) || !readdirSync(folder).every(isEmptyFile)) return false;
+  rmSync(folder, { recursive: true });
+  return true;
 }
 
 /** Returns the path of the certificate that clients must trust. */
@@ -110,7 +126,11 @@ function readFiles(folder: string): IdentityFiles {
   const { cert, key, ca } = layoutOf(folder) ?? authorityLayout;
   const trusted = ca !== undefined && existsSync(join(folder, ca)) ? read(ca) : undefined;
   // Some issuers of cert-manager leave ca.crt empty.
-  return { cert: read(cert), key: read(key), ca: trusted?.text.trim() ? trusted : undefined };
+  const files = { cert: read(cert), key: read(key), ca: trusted?.text.trim() ? trusted : undefined };
+  const empty = [files.cert, files.key].find(({ text }) => text === "");
+  if (empty === undefined || cert !== authorityLayout.cert) return files;
+  throw new Error(`${empty.name} is empty, as after a power cut; restore it, or delete the folder and restart all ` +
+    "processes to create a new authority");
 }
 
 function explained<Result>(folder: string, act: () => Result, context = ""): Result {

@@ -4,6 +4,7 @@
 // it without its state: the replica stays closed, does not vote, and is replaced. The files are kept until then.
 import * as fs from "node:fs";
 import { join } from "node:path";
+import { syncFolder } from "@azimuth/foundation/real-durability.ts";
 
 const markerName = "rocksdb-damaged";
 const setAsideFolder = /^damaged-\d+$/;
@@ -32,8 +33,11 @@ export function setAsideIfDamaged(directory: string): string | undefined {
     fs.mkdirSync(aside);
     const files = fs.readdirSync(path, { withFileTypes: true }).filter((entry) => entry.isFile());
     for (const { name } of files) fs.renameSync(join(path, name), join(aside, name));
+    for (const folder of [aside, path]) syncFolder(folder);
   }
+  // After a power cut, the marker must be gone only if all files have moved, and must not meet the new database.
   fs.rmSync(marker);
+  syncFolder(directory);
   const [file] = /\d+\.sst|MANIFEST-\d+/.exec(message) ?? [];
   return `RocksDB found ${file === undefined ? "a damaged file" : `damage in its file ${file}`}`;
 }

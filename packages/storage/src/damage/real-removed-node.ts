@@ -3,15 +3,14 @@
 // so a deletion that is interrupted is completed, and goes durably, so it never meets the data of the new node.
 import * as fs from "node:fs";
 import { join } from "node:path";
-import { durabilityOf, thisSystem } from "../real-durability.ts";
+import { durabilityOf, thisSystem, writeDurably } from "@azimuth/foundation/real-durability.ts";
 import { wipeNodeDirectory } from "./real-damage.ts";
 import { databasesIn } from "./real-damaged-database.ts";
 
 const markerName = "node-removed";
 
 export function markRemoved(directory: string): void {
-  fs.writeFileSync(join(directory, markerName), "");
-  durabilityOf(thisSystem).syncNewName(join(directory, markerName));
+  writeDurably(join(directory, markerName), "");
 }
 
 /** Deletes the node's data if it is marked as removed, and returns whether it was. Call it before opening. */

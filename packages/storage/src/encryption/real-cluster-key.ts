@@ -1,11 +1,11 @@
 // Reads and creates the file of the cluster key, under which the data keys of all nodes and the archive (the backup
 // store) are encrypted.
 import { randomBytes } from "node:crypto";
-import { closeSync, existsSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { dirname } from "node:path";
+import { writeDurably } from "@azimuth/foundation/real-durability.ts";
 import { makeFolders } from "@azimuth/foundation/real-folders.ts";
 import { fileBytesMax, readInputFile } from "@azimuth/foundation/real-input-file.ts";
-import { durabilityOf, thisSystem } from "../real-durability.ts";
 import { keyBytes } from "./envelope.ts";
 import type { KeySettings } from "./key-flags.ts";
 
@@ -48,23 +48,8 @@ export function readClusterKey(file: string): ClusterKey {
 export function makeClusterKey(file: string): void {
   explained(`The key file ${file} cannot be made`, () => {
     makeFolders(dirname(file));
-    writeSynced(file, `${randomBytes(keyBytes).toString("hex")}\n`, "wx");
-    durabilityOf(thisSystem).syncNewName(file);
+    writeDurably(file, `${randomBytes(keyBytes).toString("hex")}\n`, { mode: 0o600, isExclusive: true });
   });
-}
-
-/** Replaces a file atomically and durably, with permissions for its owner only. */
-export function replaceFile(path: string, content: string | Uint8Array): void {
-  writeSynced(`${path}.new`, content, "w");
-  renameSync(`${path}.new`, path);
-  durabilityOf(thisSystem).syncNewName(path);
-}
-
-function writeSynced(path: string, content: string | Uint8Array, flags: "w" | "wx"): void {
-  const descriptor = openSync(path, flags, 0o600);
-  writeFileSync(descriptor, content);
-  fsyncSync(descriptor);
-  closeSync(descriptor);
 }
 
 function explained<Result>(failure: string, work: () => Result): Result {

@@ -6,10 +6,11 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Random } from "@azimuth/foundation/random.ts";
+import { replaceDurably } from "@azimuth/foundation/real-durability.ts";
 import { saltedName } from "./encrypted-files.ts";
 import { keyBytes, seal, unseal } from "./envelope.ts";
 import type { FormatVersion } from "./key-cipher.ts";
-import { KeyProblem, replaceFile, type ClusterKey } from "./real-cluster-key.ts";
+import { KeyProblem, type ClusterKey } from "./real-cluster-key.ts";
 
 export interface DataKey {
   readonly key: Uint8Array;
@@ -53,6 +54,7 @@ export function settleDataKey(directory: string, clusterKey: ClusterKey, random:
   if (found !== undefined && found.version !== 2) return found;
   const dataKey = found?.key ?? random.forSecrets().bytes(keyBytes);
   const content = Uint8Array.of(newestVersion, ...dataKey);
-  replaceFile(join(directory, fileName), seal(content, { key: clusterKey.key, label: labelWithVersion }, random));
+  const sealed = seal(content, { key: clusterKey.key, label: labelWithVersion }, random);
+  replaceDurably(join(directory, fileName), sealed, { mode: 0o600 });
   return { key: dataKey, version: newestVersion };
 }

@@ -1,5 +1,5 @@
 // Decides how files are opened and synced on each operating system, so that written bytes and new names are really on
-// the disk.
+// the disk. Every small file that a start needs is written with `writeDurably` or `replaceDurably`.
 //
 // Linux and the BSDs: a write through a descriptor opened with O_DSYNC returns when its bytes are there, and a name is
 // there once its directory has been synced. macOS: O_DSYNC leaves the bytes in the drive's own cache. Node's fsync and
@@ -31,8 +31,11 @@ export interface Durability {
 export function durabilityOf({ platform, fs: disk }: DiskSystem): Durability {
   const sync = (path: string, flags: string): void => {
     const descriptor = disk.openSync(path, flags);
-    disk.fsyncSync(descriptor);
-    disk.closeSync(descriptor);
+    try {
+      disk.fsyncSync(descriptor);
+    } finally {
+      disk.closeSync(descriptor);
+    }
   };
   const syncWritten = (descriptor: number, done: (error: Error | null) => void): void =>
     disk.fdatasync(descriptor, done);
@@ -47,4 +50,56 @@ export function durabilityOf({ platform, fs: disk }: DiskSystem): Durability {
     syncNewName: (path) => syncDirectory(dirname(path)),
     syncDirectory,
   };
+}
+
+export interface WriteOptions {
+  /** The permissions of a new file. */
+  readonly mode?: number;
+  /** Whether an existing file is an error (EEXIST). */
+  readonly isExclusive?: boolean;
+  readonly system?: DiskSystem;
+}
+
+/** Replaces a file by way of `PATH.new`. After a power cut it has either its old content or all of the new one. */
+export function replaceDurably(
+  path: string, content: string | Uint8Array, options: Omit<WriteOptions, "isExclusive"> = {},
+): void {
+  const { system = thisSystem } = options;
+  writeSynced(`${path}.new`, content, options);
+  system.fs.renameSync(`${path}.new`, path);
+  whereSupported(() => durabilityOf(system).syncNewName(path));
+}
+
+/** Writes a file in place, and returns when its content and its name are on the disk. */
+export function writeDurably(path: string, content: string | Uint8Array, options: WriteOptions = {}): void {
+  writeSynced(path, content, options);
+  syncFolder(dirname(path), options.system);
+}
+
+/** Syncs the names in a folder, unless its file system or its permissions do not allow that. */
+export function syncFolder(folder: string, system = thisSystem): void {
+  whereSupported(() => durabilityOf(system).syncDirectory(folder));
+}
+
+/** Avoids the option `flush` of `writeFileSync`, which Node 18 lacks and later versions ignore for UTF-8 text. */
+function writeSynced(path: string, content: string | Uint8Array, options: WriteOptions): void {
+  const { mode, isExclusive = false, system: { fs: disk } = thisSystem } = options;
+  const descriptor = disk.openSync(path, isExclusive ? "wx" : "w", mode);
+  try {
+    disk.writeFileSync(descriptor, content);
+    disk.fsyncSync(descriptor);
+  } finally {
+    disk.closeSync(descriptor);
+  }
+}
+
+/** Some shared folders of virtual machines cannot be synced, and neither can a folder that the user may not list. */
+const unsupportedCodes = new Set(["EINVAL", "ENOTSUP", "EBADF", "EACCES"]);
+
+function whereSupported(sync: () => void): void {
+  try {
+    sync();
+  } catch (error) {
+    if (!unsupportedCodes.has((error as NodeJS.ErrnoException).code ?? "")) throw error;
+  }
 }

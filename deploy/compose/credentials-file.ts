@@ -2,7 +2,7 @@
 // serves requests without that file, so a failure to refresh it is reported and retried, and never ends the process.
 import { readFileSync } from "node:fs";
 import type { Credentials } from "@azimuth/auth/sign-request.ts";
-import { replaceDurably } from "@azimuth/foundation/real-durability.ts";
+import { replaceDurably } from "@azimuth/foundation/disk/real-durability.ts";
 
 export class CredentialsFile {
   readonly #path: string;

@@ -5,7 +5,7 @@
 // `labels` binds label values once, so that a hot path keeps the bound metric and pays only for an addition. Requesting
 // a name twice returns the same metric.
 import * as prometheus from "prom-client";
-import { replaceLoopDelayGauges } from "./real-loop-delay.ts";
+import { replaceLoopDelayGauges } from "./metrics/real-loop-delay.ts";
 
 export type Labels = Readonly<Record<string, string | number>>;
 

@@ -3,7 +3,7 @@
 // there is final. New folders are synced, because a power cut would otherwise lose them with the synced files in them.
 import fs from "node:fs";
 import { dirname } from "node:path";
-import { syncFolder, thisSystem } from "./real-durability.ts";
+import { syncFolder, thisSystem } from "./disk/real-durability.ts";
 
 /** Returns the first folder that was created, or undefined if all existed. Throws the system's error. */
 export function makeFolders(path: string, system = thisSystem): string | undefined {

@@ -4,7 +4,7 @@ import fs from "node:fs";
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { test, type TestContext } from "node:test";
-import { replaceDurably, writeDurably } from "../src/real-durability.ts";
+import { replaceDurably, writeDurably } from "../src/disk/real-durability.ts";
 import { makeFolders } from "../src/real-folders.ts";
 
 /** Records syncs and renames. The sync of a folder fails with `code`, if one is given. */

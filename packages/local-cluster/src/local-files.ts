@@ -2,7 +2,7 @@
 // called its plan), credentials (an AWS shared-credentials file, readable by its owner only), pids, and logs.
 import { chmodSync, existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { replaceDurably, writeDurably } from "@azimuth/foundation/real-durability.ts";
+import { replaceDurably, writeDurably } from "@azimuth/foundation/disk/real-durability.ts";
 import { keepToOwner, makeFolders } from "@azimuth/foundation/real-folders.ts";
 import { declaredTablesFile } from "@azimuth/harness/tables/create-tables.ts";
 import { regionNamesOf } from "@azimuth/operator/regions/region-sources.ts";

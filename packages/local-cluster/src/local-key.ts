@@ -2,7 +2,7 @@
 // file, in `key-reference`, where nodes and routers look it up.
 import { existsSync, readdirSync } from "node:fs";
 import { join, resolve, sep } from "node:path";
-import { replaceDurably } from "@azimuth/foundation/real-durability.ts";
+import { replaceDurably } from "@azimuth/foundation/disk/real-durability.ts";
 import {
   KeyProblem, makeClusterKey, readClusterKey, referredFile,
 } from "@azimuth/storage/encryption/real-cluster-key.ts";

@@ -248,7 +248,9 @@ test("a folder whose unsynced files were emptied by a power cut starts, and says
   const options = setUp(context);
   const { directory } = options;
   mkdirSync(join(directory, "tls"));
-  for (const name of ["cluster.json", "tls/authority.pem", "tls/authority-key.pem", "credentials"]) writeFileSync(join(directory, name), "");
+  for (const name of ["cluster.json", "tls/authority.pem", "tls/authority-key.pem", "credentials"]) {
+    writeFileSync(join(directory, name), "");
+  }
   const messages: string[] = [];
   await startLocalCluster({ ...options, notify: (message) => messages.push(message) });
   assert.match(messages.join("\n"), /^The certificate authority was empty.*\ncluster.json is empty/);

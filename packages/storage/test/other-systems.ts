@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import fs from "node:fs";
 import { dirname } from "node:path";
-import type { DiskSystem } from "@azimuth/foundation/real-durability.ts";
+import type { DiskSystem } from "@azimuth/foundation/disk/real-durability.ts";
 
 export interface OtherSystem extends DiskSystem {
   /** Throws when written bytes or new names would be lost now. */

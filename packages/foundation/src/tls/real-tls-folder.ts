@@ -5,7 +5,7 @@ import { generateKeyPairSync, type KeyObject } from "node:crypto";
 import { existsSync, mkdtempSync, readdirSync, renameSync, rmSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import type { Logger } from "../logger.ts";
-import { syncFolder, writeDurably } from "../real-durability.ts";
+import { syncFolder, writeDurably } from "../disk/real-durability.ts";
 import { makeFolders } from "../real-folders.ts";
 import { fileBytesMax, readInputFile } from "../real-input-file.ts";
 import { type Identity, type IdentityFiles, parseIdentity, type PemFile } from "./identity.ts";

@@ -4,7 +4,7 @@
 // it without its state: the replica stays closed, does not vote, and is replaced. The files are kept until then.
 import * as fs from "node:fs";
 import { join } from "node:path";
-import { syncFolder } from "@azimuth/foundation/real-durability.ts";
+import { syncFolder } from "@azimuth/foundation/disk/real-durability.ts";
 
 const markerName = "rocksdb-damaged";
 const setAsideFolder = /^damaged-\d+$/;

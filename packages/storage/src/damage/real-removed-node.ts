@@ -3,7 +3,7 @@
 // so a deletion that is interrupted is completed, and goes durably, so it never meets the data of the new node.
 import * as fs from "node:fs";
 import { join } from "node:path";
-import { durabilityOf, thisSystem, writeDurably } from "@azimuth/foundation/real-durability.ts";
+import { durabilityOf, thisSystem, writeDurably } from "@azimuth/foundation/disk/real-durability.ts";
 import { wipeNodeDirectory } from "./real-damage.ts";
 import { databasesIn } from "./real-damaged-database.ts";
 

@@ -3,7 +3,7 @@
 import { randomBytes } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { dirname } from "node:path";
-import { writeDurably } from "@azimuth/foundation/real-durability.ts";
+import { writeDurably } from "@azimuth/foundation/disk/real-durability.ts";
 import { makeFolders } from "@azimuth/foundation/real-folders.ts";
 import { fileBytesMax, readInputFile } from "@azimuth/foundation/real-input-file.ts";
 import { keyBytes } from "./envelope.ts";

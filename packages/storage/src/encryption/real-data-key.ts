@@ -6,7 +6,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Random } from "@azimuth/foundation/random.ts";
-import { replaceDurably } from "@azimuth/foundation/real-durability.ts";
+import { replaceDurably } from "@azimuth/foundation/disk/real-durability.ts";
 import { saltedName } from "./encrypted-files.ts";
 import { keyBytes, seal, unseal } from "./envelope.ts";
 import type { FormatVersion } from "./key-cipher.ts";

@@ -7,7 +7,7 @@
 import { existsSync, lstatSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import type { Random } from "@azimuth/foundation/random.ts";
-import { durabilityOf, thisSystem } from "@azimuth/foundation/real-durability.ts";
+import { durabilityOf, thisSystem } from "@azimuth/foundation/disk/real-durability.ts";
 import type { Engine, KeyValue } from "../engine.ts";
 import type { Files } from "../files.ts";
 import type { UnderlyingEngine } from "../write-buffer/buffering-engine.ts";

@@ -1,5 +1,6 @@
 // Runs `azimuth drain`: asks the cluster to move all replicas off a node, and reports how many replicas are left until
 // there are none. The control plane does the work, so interrupting the command ends only the report.
+import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import { errorOf, type NodeManager } from "../cluster/cluster-client.ts";
 import { CommandError } from "../command-error.ts";
 import { replicaCounts, unknownNode, type NodeReplicas } from "./replica-counts.ts";
@@ -11,9 +12,12 @@ export interface ProgressDeps {
   readonly wait: (ms: number) => Promise<unknown>;
   /** Returns the full command line that runs `azimuth WORDS` on this cluster. */
   readonly line: (words: string) => string;
+  readonly status: () => Promise<Pick<ClusterStatus, "partitions">>;
 }
 
 const pollMs = 500;
+/** The interval between reports of a copy, which takes minutes for a large partition. */
+const copiesMs = 10_000;
 /** The time without progress after which a stall is reported. */
 const stallMs = 30_000;
 /** The time for which the cluster may be unresponsive before the command fails. */
@@ -65,7 +69,7 @@ export function replicasText(count: number): string {
   return count === 1 ? "1 replica" : `${count} replicas`;
 }
 
-/** Prints each new message of `describe`, until it returns undefined or the message stays the same for too long. */
+/** Prints each new message of `describe` until it returns undefined, or neither it nor a copy advances for too long. */
 export async function watchReplicas(
   deps: ProgressDeps, manager: NodeManager, describe: (nodes: readonly NodeReplicas[]) => string | undefined,
 ): Promise<"done" | "stalled"> {
@@ -73,6 +77,8 @@ export async function watchReplicas(
   let last = "";
   let changedAt = now();
   let respondedAt = now();
+  let copiesAt = now();
+  const positionByCopy = new Map<string, number>();
   for (;;) {
     const nodes = await replicaCounts(manager).catch((error: unknown) => {
       if (now() - respondedAt > unresponsiveMsMax) throw error;
@@ -88,7 +94,30 @@ export async function watchReplicas(
         changedAt = now();
       }
     }
+    if (now() - Math.max(changedAt, copiesAt) >= copiesMs) {
+      if (await reportCopies(deps, positionByCopy)) changedAt = now();
+      copiesAt = now();
+    }
     if (now() - changedAt > stallMs) return "stalled";
     await wait(pollMs);
   }
+}
+
+/** Prints the copies that have advanced from their recorded positions, and returns whether there are any. */
+async function reportCopies({ status, print }: ProgressDeps, positionByCopy: Map<string, number>): Promise<boolean> {
+  const { partitions } = await status().catch(() => ({ partitions: [] }));
+  let hasAdvanced = false;
+  for (const { group, replicas, impaired = [] } of partitions) {
+    for (const { node, healing } of impaired) {
+      if (healing === undefined) continue;
+      const copy = `partition ${group} on ${node}`;
+      const position = healing.source === "snapshot" ? healing.copiedBytes
+        : replicas.find((replica) => replica.node === node)?.applied ?? 0;
+      if (position === (positionByCopy.get(copy) ?? 0)) continue;
+      positionByCopy.set(copy, position);
+      print(`  ${copy}: ${healing.text}\n`);
+      hasAdvanced = true;
+    }
+  }
+  return hasAdvanced;
 }

@@ -23,11 +23,12 @@ export type NodeCommand =
 export async function runNodeCommand(context: CommandContext, command: NodeCommand): Promise<void> {
   const { invocation, print, now } = context;
   const { where } = command;
-  const { nodes: manager, isLocal } = connect(context, where);
+  const cluster = connect(context, where);
+  const { nodes: manager, isLocal } = cluster;
   const directory = dataDirectory(invocation, where.data);
   const line = (words: string): string =>
     `${invocation.line(words, directory)}${where.console === undefined ? "" : ` --console ${where.console}`}`;
-  const deps: ProgressDeps = { print, now, wait, line };
+  const deps: ProgressDeps = { print, now, wait, line, status: () => cluster.status() };
   const local: LocalDeps = { ...deps, fetchJson: fetchJsonOf(directory), directory };
   switch (command.kind) {
     case "drain-node":

@@ -106,7 +106,7 @@ function readExported({ signal }: Run, path: string, see: (item: Item) => void):
       rest = lines.pop()!;
       for (const line of lines) {
         const { Item: item } = JSON.parse(line) as { readonly Item: { readonly body?: { readonly B: string } } };
-        see({ ...item, body: { B: Buffer.from(item.body?.B ?? "", "base64") } });
+        see({ ...item, body: { S: item.body?.B ?? "" } });
       }
     }
     assert.ok(rest === "", `${path} ends within a line`);

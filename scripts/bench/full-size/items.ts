@@ -67,6 +67,7 @@ export function largeItemVerifier(versions: readonly number[], source: "table" |
     const { shelf, body } = largeItem(number, version);
     if (![0, 1].includes(version - versions[number]!) || item.shelf?.S !== shelf!.S) return false;
     if (source === "index") return item.body === undefined;
-    return item.body?.B !== undefined && Buffer.compare(item.body.B, body!.B!) === 0;
+    // The body is still in base64 (encoded-bodies.ts).
+    return Buffer.from(item.body?.S ?? "", "base64").equals(body!.B!);
   });
 }

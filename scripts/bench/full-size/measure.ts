@@ -1,5 +1,6 @@
 // Runs one step and measures it. A step that fails or does not fit gives a result too, so the later ones still run.
 import { setMaxListeners } from "node:events";
+import { bytesText } from "@azimuth/foundation/bytes-text.ts";
 import { megabyte, type StepName } from "./options.ts";
 import type { ProbeCounts } from "./probe.ts";
 import { freeBytes, nodeBytes, Peaks } from "./resources.ts";
@@ -36,15 +37,15 @@ export async function measure(
     const began = performance.now();
     const elapsed = (): number => (performance.now() - began) / 1000;
     timers.push(
-      setInterval(() => peaks.sampleMemory(cluster), memorySampleMs),
+      setInterval(() => peaks.sampleProcesses(cluster), memorySampleMs),
       setInterval(() => peaks.sampleDisk(cluster), diskSampleMs),
-      setInterval(() => say(`  (${name}: ${Math.round(elapsed())} s, ${megabytes(nodeBytes(cluster))} on the nodes, `
-        + `${megabytes(peaks.bucketBytes)} in buckets)`), progressMs),
+      setInterval(() => say(`  (${name}: ${Math.round(elapsed())} s, ${bytesText(nodeBytes(cluster))} on the nodes, `
+        + `${bytesText(peaks.bucketBytes)} in buckets)`), progressMs),
     );
     const ms = await step.perform(run);
     outcome.seconds = ms === undefined ? elapsed() : ms / 1000;
     peaks.sampleDisk(cluster);
-    peaks.sampleMemory(cluster);
+    peaks.sampleProcesses(cluster);
     await step.verify?.(run);
     if (step.verify !== undefined) run.notes.push(`verified in ${(elapsed() - outcome.seconds).toFixed(1)} s`);
   } catch (error) {
@@ -62,9 +63,5 @@ export async function measure(
 function checkSpace({ folder }: Run, neededBytes: number): void {
   const free = freeBytes(folder);
   if (free >= neededBytes) return;
-  throw new Error(`it does not fit: it needs ${megabytes(neededBytes)}, and ${megabytes(free)} are free; reduce --mb`);
-}
-
-export function megabytes(bytes: number): string {
-  return `${Math.round(bytes / megabyte)} MB`;
+  throw new Error(`it does not fit: it needs ${bytesText(neededBytes)}, and ${bytesText(free)} are free; reduce --mb`);
 }

@@ -1,5 +1,6 @@
 // Formats the result of a step. A missed aim is reported, but only a failure of correctness fails the benchmark.
-import { megabytes, type Result } from "./measure.ts";
+import { bytesText } from "@azimuth/foundation/bytes-text.ts";
+import type { Result } from "./measure.ts";
 import { megabyte, type Timings } from "./options.ts";
 
 const aims = { rebuildOverIdle: 1.5, diskOverData: 3.6, residentBytes: 700 * megabyte, timeOverSize: 1.2 };
@@ -15,8 +16,10 @@ export function linesOf(result: Result, current: Timings, earlier: Timings | und
   const { name, seconds, problem, failures, peaks, dataBytes } = result;
   const disk = dataBytes === 0 ? undefined : peaks.nodeBytes / dataBytes;
   const notes = [...result.notes, `${result.requests} probe requests`];
+  const cpu = Object.entries(peaks.cpuSeconds).filter(([, used]) => used >= 1);
+  if (cpu.length > 0) notes.push(`CPU seconds: ${cpu.map(([kind, used]) => `${kind} ${used.toFixed(1)}`).join(", ")}`);
   const missed = [];
-  if (peaks.bucketBytes >= megabyte) notes.push(`${megabytes(peaks.bucketBytes)} in buckets`);
+  if (peaks.bucketBytes >= megabyte) notes.push(`${bytesText(peaks.bucketBytes)} in buckets`);
   if (disk !== undefined && disk > aims.diskOverData) missed.push("disk");
   if (peaks.residentBytes > aims.residentBytes) missed.push("memory");
   const [idle, before] = [secondsOf(current, "rebuild-idle"), earlier && secondsOf(earlier, name)];
@@ -32,7 +35,7 @@ export function linesOf(result: Result, current: Timings, earlier: Timings | und
   if (missed.length > 0) notes.push(`above the aim: ${missed.join(", ")}`);
   const figures = row([
     name, seconds?.toFixed(1) ?? "-", String(failures.length), String(result.staleReads),
-    `${Math.round(result.slowestMs)} ms`, disk?.toFixed(2) ?? "-", megabytes(peaks.residentBytes),
+    `${Math.round(result.slowestMs)} ms`, disk?.toFixed(2) ?? "-", bytesText(peaks.residentBytes),
   ]);
   return [
     `${figures} ${peaks.process}`, `  ${notes.join("; ")}`,

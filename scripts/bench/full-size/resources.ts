@@ -1,6 +1,7 @@
-// Samples the disk space and the memory that the cluster and the running commands use.
+// Samples the disk space, the memory and the CPU time that the cluster and the running commands use.
 import { readdirSync, readFileSync, statfsSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
+import { cpuMicroseconds } from "../processes.ts";
 import type { Cluster } from "./cluster.ts";
 
 export class Peaks {
@@ -11,6 +12,9 @@ export class Peaks {
   /** The largest resident set of one process, and its name. */
   residentBytes = 0;
   process = "";
+  /** The CPU time since the first sample, by kind of process. */
+  readonly cpuSeconds: Record<string, number> = {};
+  readonly #cpuByPid = new Map<number, number>();
 
   sampleDisk(cluster: Cluster): void {
     this.nodeBytes = Math.max(this.nodeBytes, nodeBytes(cluster));
@@ -18,16 +22,25 @@ export class Peaks {
       Math.max(this.bucketBytes, bytesIn(join(cluster.dataFolder, "archive")) + bytesIn(cluster.bucketFolder));
   }
 
-  sampleMemory({ dataFolder, commands }: Cluster): void {
+  sampleProcesses({ dataFolder, commands }: Cluster): void {
     for (const path of pathsIn(join(dataFolder, "pids"))) {
       this.#sampleProcess(basename(path, ".pid"), Number(/\d+/.exec(textOf(path))?.[0]));
     }
     for (const { pid } of commands) this.#sampleProcess("command", pid);
+    this.#sampleCpu("client", process.pid);
   }
 
   #sampleProcess(name: string, pid: number): void {
     const bytes = Number(/^VmRSS:\s+(\d+)/m.exec(textOf(`/proc/${pid}/status`))?.[1] ?? 0) * 1024;
     if (bytes > this.residentBytes) [this.residentBytes, this.process] = [bytes, name];
+    this.#sampleCpu(name.replace(/-\d+$/, "s"), pid);
+  }
+
+  #sampleCpu(kind: string, pid: number): void {
+    const used = unlessGone(() => cpuMicroseconds([pid]) / 1e6);
+    if (used === undefined) return;
+    this.cpuSeconds[kind] = (this.cpuSeconds[kind] ?? 0) + used - (this.#cpuByPid.get(pid) ?? used);
+    this.#cpuByPid.set(pid, used);
   }
 }
 

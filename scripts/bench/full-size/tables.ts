@@ -1,7 +1,8 @@
 // The table operations that several steps share.
 import assert from "node:assert/strict";
-import type { TableDescription } from "@aws-sdk/client-dynamodb";
+import { ScanCommand, type TableDescription } from "@aws-sdk/client-dynamodb";
 import type { PartitionView } from "@azimuth/operator/cluster-status.ts";
+import { withEncodedBodies } from "./encoded-bodies.ts";
 import { largeItem, type Item, type Verifier } from "./items.ts";
 import { inParallel, request, until, type Run } from "./step.ts";
 
@@ -65,7 +66,8 @@ export async function scanAll(
   await inParallel(scanSegments, async (Segment) => {
     let ExclusiveStartKey: Item | undefined;
     do {
-      const page = await request(run, () => run.cluster.client.scan({ ...input, Segment, ExclusiveStartKey }));
+      const page = await request(run, () =>
+        run.cluster.client.send(withEncodedBodies(new ScanCommand({ ...input, Segment, ExclusiveStartKey }))));
       for (const item of page.Items!) verifier.see(item);
       ExclusiveStartKey = page.LastEvaluatedKey;
     } while (ExclusiveStartKey !== undefined);

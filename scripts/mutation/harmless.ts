@@ -555,7 +555,7 @@ export const harmlessMutations: readonly HarmlessMutation[] = [
     reason: "The queue of retained entries is compacted one entry later.",
   },
   {
-    file: "packages/storage/src/rocksdb-iterator.ts",
+    file: "packages/storage/src/rocksdb/iterator.ts",
     from: "const wanted = Math.min(chunkPairsMax, Math.max(1, Math.ceil(bytesMax / Math.max(average, 1))));",
     to: "const wanted = Math.min(chunkPairsMax, Math.max(2, Math.ceil(bytesMax / Math.max(average, 1))));",
     reason: "The pair that is read too early is kept for the next chunk.",

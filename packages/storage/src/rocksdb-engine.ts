@@ -19,10 +19,10 @@ import { makeFolders } from "@azimuth/foundation/real-folders.ts";
 import type RocksDB from "rocksdb-native";
 import { silentIterator, type Engine, type WriteOperation } from "./engine.ts";
 import { loadRocksDb } from "./rocksdb-binding.ts";
-import { asError, createNativeCalls, type NativeCalls } from "./rocksdb-calls.ts";
-import { Compactor } from "./rocksdb-compactor.ts";
-import { createRocksDbReader } from "./rocksdb-reader.ts";
-import { Snapshots } from "./rocksdb-snapshots.ts";
+import { asError, createNativeCalls, type NativeCalls } from "./rocksdb/calls.ts";
+import { Compactor } from "./rocksdb/compactor.ts";
+import { createRocksDbReader } from "./rocksdb/reader.ts";
+import { Snapshots } from "./rocksdb/snapshots.ts";
 
 /** Larger than the data written between two flushes that the log requests, so that each flush makes one file. */
 const defaultWriteBufferBytes = 32 * 1024 * 1024;

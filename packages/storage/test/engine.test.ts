@@ -14,7 +14,7 @@ import { BufferingEngine } from "../src/write-buffer/buffering-engine.ts";
 import { CachingEngine } from "../src/read-cache/caching-engine.ts";
 import { loadRocksDb } from "../src/rocksdb-binding.ts";
 import { openRocksDbEngine } from "../src/rocksdb-engine.ts";
-import { compactRange } from "../src/rocksdb-garbage.ts";
+import { compactRange } from "../src/rocksdb/garbage.ts";
 import { describeEngine, type EngineUnderTest } from "./engine-conformance.ts";
 import { close, flush, get, put, write } from "./engine-helpers.ts";
 

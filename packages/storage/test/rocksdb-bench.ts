@@ -46,7 +46,8 @@ export async function openBench(context: TestContext, { isEncrypted = false } = 
   const bench = {
     engine: await open(),
     files: () => readdirSync(path).filter((name) => name.endsWith(".sst")),
-    fileBytes: (): number => bench.files().reduce((sum, name) => sum + (statSync(join(path, name), { throwIfNoEntry: false })?.size ?? 0), 0),
+    fileBytes: (): number =>
+      bench.files().reduce((sum, name) => sum + (statSync(join(path, name), { throwIfNoEntry: false })?.size ?? 0), 0),
     /** Counts the values and tombstones that RocksDB stores, which is the most that a read can walk over. */
     async entries(): Promise<number> {
       const inFiles = /# entries=(\d+)/.exec((await database().getProperty("rocksdb.aggregated-table-properties"))!)![1];

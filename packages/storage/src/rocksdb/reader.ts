@@ -1,12 +1,12 @@
 // Reads from RocksDB or from one of its snapshots: gets are batched per turn of the event loop, and iterators are read
-// in chunks (rocksdb-iterator.ts).
+// in chunks (iterator.ts).
 import { compareBytes } from "@azimuth/foundation/bytes.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type RocksDB from "rocksdb-native";
-import type { EngineIterator, EngineReader } from "./engine.ts";
-import type { NativeCalls } from "./rocksdb-calls.ts";
-import { RocksDbIterator, type ReaderDeps } from "./rocksdb-iterator.ts";
-import type { HeldSnapshot } from "./rocksdb-snapshots.ts";
+import type { EngineIterator, EngineReader } from "../engine.ts";
+import type { NativeCalls } from "./calls.ts";
+import { RocksDbIterator, type ReaderDeps } from "./iterator.ts";
+import type { HeldSnapshot } from "./snapshots.ts";
 
 const keysPerReadMax = 1024;
 

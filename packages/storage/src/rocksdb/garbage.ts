@@ -1,7 +1,7 @@
 // Measures the deleted data in a range of RocksDB, and removes it. RocksDB's size estimates include deleted values and
-// tombstones, so whatever a range holds beyond its live pairs is garbage. rocksdb-compactor.ts decides when to look.
+// tombstones, so whatever a range holds beyond its live pairs is garbage. compactor.ts decides when to look.
 import type RocksDB from "rocksdb-native";
-import { keyAfter } from "./rocksdb-iterator.ts";
+import { keyAfter } from "./iterator.ts";
 
 export interface Span {
   readonly start: Uint8Array;

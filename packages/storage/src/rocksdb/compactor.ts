@@ -9,11 +9,11 @@
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import type RocksDB from "rocksdb-native";
-import type { WriteOperation } from "./engine.ts";
-import { asError, type NativeCalls } from "./rocksdb-calls.ts";
-import { compactRange, garbageAmong, garbageOfDeleted, widen, type Span } from "./rocksdb-garbage.ts";
-import type { ReadSampler } from "./rocksdb-iterator.ts";
-import type { Snapshots } from "./rocksdb-snapshots.ts";
+import type { WriteOperation } from "../engine.ts";
+import { asError, type NativeCalls } from "./calls.ts";
+import { compactRange, garbageAmong, garbageOfDeleted, widen, type Span } from "./garbage.ts";
+import type { ReadSampler } from "./iterator.ts";
+import type { Snapshots } from "./snapshots.ts";
 
 const periodMs = 500;
 /** The pause after a round, as a multiple of the time that its compactions took. */

@@ -10,9 +10,9 @@
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { default as RocksDB, NativeIterator } from "rocksdb-native";
-import type { EngineIterator, IterateOptions, KeyValue } from "./engine.ts";
-import type { NativeCalls } from "./rocksdb-calls.ts";
-import type { HeldSnapshot, Snapshots } from "./rocksdb-snapshots.ts";
+import type { EngineIterator, IterateOptions, KeyValue } from "../engine.ts";
+import type { NativeCalls } from "./calls.ts";
+import type { HeldSnapshot, Snapshots } from "./snapshots.ts";
 
 const nativeLifetimeMs = 2000;
 const firstChunkPairs = 32;

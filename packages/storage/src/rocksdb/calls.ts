@@ -1,6 +1,6 @@
 // Tracks the native calls and iterators of one RocksDB engine, because the database can be closed only when none is
 // left.
-import type { EngineIterator } from "./engine.ts";
+import type { EngineIterator } from "../engine.ts";
 
 /** Bookkeeping of the native calls of one engine, shared by its readers and writer. */
 export interface NativeCalls {

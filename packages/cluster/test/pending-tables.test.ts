@@ -42,7 +42,7 @@ async function prepare(states: readonly TableDefinition[], tableWaitMs: number, 
     });
     done();
   };
-  const clock = { now: () => now, after: (_delay: number, run: () => void) => run() } as unknown as Clock;
+  const clock = { now: () => now, wallNow: () => now, after: (_delay: number, run: () => void) => run() } as unknown as Clock;
   const catalog = createTableCatalog({ clock, follower, controlClient, refreshMap, tableWaitMs });
   await catalog.prepare(["users"], { trace: "t", deadline: 5000 }, indexName);
   return { table: catalog.find("users"), questions, now };
@@ -70,4 +70,10 @@ test("a router that does not wait for tables asks once", async () => {
   const { table, questions } = await prepare([users("CREATING", "CREATING"), users("ACTIVE", "ACTIVE")], 0);
   assert.equal(table, undefined);
   assert.equal(questions, 1);
+});
+
+test("a request waits for a restore that has just begun, but not for one that has lasted a minute", async () => {
+  const restoring = { ...users("CREATING", "CREATING"), restored: {} } as TableDefinition;
+  assert.equal((await prepare([restoring], 1000)).questions, 3);
+  assert.equal((await prepare([{ ...restoring, createdAt: -60_000 }], 1000)).questions, 1);
 });

@@ -15,7 +15,7 @@ function catalogThatHears(response: ControlResult, asked: unknown[] = []): Table
   const controlClient = {
     send: (command: unknown, _options: unknown, done: (response: ControlResult) => void) => (asked.push(command), done(response)),
   } as unknown as ControlClient;
-  const clock = { now: () => 0 } as unknown as Clock;
+  const clock = { wallNow: () => 0, now: () => 0 } as unknown as Clock;
   return createTableCatalog({ clock, follower: new MapFollower(), controlClient, refreshMap: (done) => done(), tableWaitMs: 0 });
 }
 
@@ -70,7 +70,7 @@ test("a table that is being deleted may have been recreated: the control plane i
       done({ status: "ok", outcome: { table: anew } });
     },
   } as unknown as ControlClient;
-  const clock = { now: () => 0, after: (_delay: number, run: () => void) => run() } as unknown as Clock;
+  const clock = { wallNow: () => 0, now: () => 0, after: (_delay: number, run: () => void) => run() } as unknown as Clock;
   const refreshMap = (done: () => void): void => {
     followerOf(2, anew, follower);
     done();
@@ -85,7 +85,7 @@ test("a table that is being deleted may have been recreated: the control plane i
 function catalogWithOldMap(known: TableDefinition, actual: TableDefinition) {
   const time = { now: 0 };
   const clock = {
-    now: () => time.now,
+    wallNow: () => 0, now: () => time.now,
     after(delay: number, run: () => void) {
       time.now += delay;
       run();

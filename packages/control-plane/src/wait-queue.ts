@@ -2,6 +2,7 @@
 // AWS SDK waiter that polls immediately and finds it CREATING polls again only after twenty seconds. So a command says
 // how long it may wait, and is decided as soon as the table is ready, or when that time is over.
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
+import { isLongRestore } from "@azimuth/model/backup.ts";
 import { isDeletingReplica } from "@azimuth/model/global-table.ts";
 import type { IndexDefinition, TableDefinition } from "@azimuth/model/table.ts";
 import type { ControlCommand, ControlOutcome } from "@azimuth/cluster/control/commands.ts";
@@ -26,10 +27,12 @@ export function waitTimeoutOf(command: ControlCommand): number {
 }
 
 /** Returns whether the outcome a little later will probably differ from `outcomeNow`. */
-function shouldWait(state: ControlState, command: ControlCommand, outcomeNow: () => ControlOutcome): boolean {
+function shouldWait(
+  state: ControlState, command: ControlCommand, outcomeNow: () => ControlOutcome, now: number,
+): boolean {
   switch (command.operation) {
     case "DescribeTable":
-      return isChanging(state.tableByName(command.name));
+      return isChanging(state.tableByName(command.name), now);
     case "DescribeRecovery":
     case "ArchiveMoment":
     case "RestoreTable": {
@@ -52,7 +55,7 @@ function shouldWait(state: ControlState, command: ControlCommand, outcomeNow: ()
       // DynamoDB takes minutes to add an index, and clients must be ready for its errors meanwhile.
       const concernsIndexes = command.operation === "DeleteTable" || "indexUpdate" in command;
       if (concernsIndexes && addedIndex(table) !== undefined) return false;
-      const mayChange = table?.status !== "DELETING" && isChanging(table);
+      const mayChange = table?.status !== "DELETING" && isChanging(table, now);
       return mayChange && outcomeNow().refused?.type === "ResourceInUseException";
     }
     default:
@@ -60,8 +63,9 @@ function shouldWait(state: ControlState, command: ControlCommand, outcomeNow: ()
   }
 }
 
-function isChanging(table: TableDefinition | undefined): boolean {
+function isChanging(table: TableDefinition | undefined, now: number): boolean {
   if (table === undefined || table.filling !== undefined || addedIndex(table)?.vector !== undefined) return false;
+  if (isLongRestore(table, now)) return false;
   const { status, indexes = [] } = table;
   if (isBeingDeleted(table)) return true;
   return status !== "ACTIVE" || indexes.some((index) => index.kind === "global" && index.status !== "ACTIVE");
@@ -96,7 +100,7 @@ export class WaitQueue<Command extends WaitingCommand> {
   /** Takes the command if it should wait; otherwise it is to be decided now. */
   takes(command: Command, state: ControlState, outcomeNow: () => ControlOutcome): boolean {
     const leftMs = command.waitUntil - this.#clock.now();
-    if (leftMs < waitMsMin || !shouldWait(state, command.command, outcomeNow)) return false;
+    if (leftMs < waitMsMin || !shouldWait(state, command.command, outcomeNow, this.#clock.wallNow())) return false;
     this.#waiting.set(command, this.#clock.after(leftMs, () => {
       this.#waiting.delete(command);
       this.#timedOut(command);

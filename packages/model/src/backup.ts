@@ -197,3 +197,11 @@ export function earliestTimestampOf(recovery: TableRecovery, now: number): numbe
   const { from, days } = recovery;
   return from === undefined ? undefined : Math.max(from, pointAt(recovery, now - days * dayMs).time);
 }
+
+/** The time in which a small table is restored. */
+const shortRestoreMs = 10_000;
+
+/** Returns whether a restore has lasted so long that requests should not wait for its end. `now` is the time of day. */
+export function isLongRestore({ status, restored, createdAt }: TableDefinition, now: number): boolean {
+  return status === "CREATING" && restored !== undefined && now - createdAt > shortRestoreMs;
+}

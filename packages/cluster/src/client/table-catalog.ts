@@ -5,6 +5,7 @@ import type { Clock } from "@azimuth/foundation/clock.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
 import type { ControlClient, ControlResult } from "../control/control-client.ts";
 import type { MapFollower } from "../map/map-follower.ts";
+import { isLongRestore } from "@azimuth/model/backup.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import { promised } from "./outcomes.ts";
@@ -117,7 +118,7 @@ export function createTableCatalog(deps: TableCatalogDeps): TableCatalog {
       if (table === undefined) return;
       if (!isBeingMade(table, indexName)) return follow(table, indexName);
       // An import or restore may take hours.
-      if (table.filling !== undefined) waitUntil = 0;
+      if (table.filling !== undefined || isLongRestore(table, clock.wallNow())) waitUntil = 0;
       // A newly added vector index rejects searches for some seconds, as on DynamoDB.
       const isAdded = table.indexes?.some((index) => index.name === indexName && index.addedAt !== undefined);
       if (isAdded === true && table.status !== "CREATING") waitUntil = 0;

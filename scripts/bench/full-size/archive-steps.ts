@@ -37,6 +37,8 @@ export const exportTable: Step = {
   space: 1.1,
   async prepare(run) {
     deleteExports(run);
+    // The export's time must not include the archiving of the table.
+    if (run.state.backup?.arn.includes(`/${largeTable(run)}/`) !== true) await backup.perform(run);
     await enableRecovery(run);
   },
   async perform(run) {

@@ -102,7 +102,7 @@ test("slow reads of large or overwritten items, and a range that is filled again
 test("a compaction leaves the files beyond its range alone", async (context) => {
   const { engine, files } = await openBench(context);
   for (const version of ["1", "2"]) {
-    await write(engine, put("x", version));
+    await write(engine, put("x", version), put("y", version));
     await flush(engine);
   }
   const before = files();

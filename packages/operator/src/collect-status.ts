@@ -13,7 +13,7 @@ import type {
 import { Absences } from "./status/absences.ts";
 import { findCuts, type Cuts, type PeerReport } from "./status/find-cuts.ts";
 import { grayFailureProblems, grayFailuresIn, slowZoneProblems } from "./status/gray-failures.ts";
-import { missingCopyProblems } from "./status/healing.ts";
+import { missingCopyProblems, missingMemberProblems } from "./status/healing.ts";
 import { impairedReplicas } from "./status/impaired-replicas.ts";
 import { unreportedPartitions } from "./status/unreported-partitions.ts";
 import { fieldOf, listAt, numberAt, stringAt, textsAt } from "./json-fields.ts";
@@ -89,7 +89,7 @@ export async function collectStatus(
       ...agents.problems, ...nodeResponses.flatMap(diskWarning), ...assessed.flatMap((one) => one.problems),
       ...grayFailureProblems(nodeResponses.map(({ member, body }) => ({ name: member.name, body }))),
       ...routerResponses.flatMap(({ member, body }) => slowZoneProblems(member.name, body)),
-      ...assessed.flatMap(({ details }) => missingCopyProblems(details.partitions)),
+      ...assessed.flatMap(({ details }) => [...missingCopyProblems(details), ...missingMemberProblems(details)]),
     ],
     ...(regions && regionViews(regions)),
   };

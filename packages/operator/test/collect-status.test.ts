@@ -318,4 +318,5 @@ test("a partition that lacks a copy is a problem, with its progress, until the n
     [`${start}: partition 7 of music (catching up, 12 behind).`]);
   assert.deepEqual(await problemsWith({}), [`${start}: partition 7 of music (lagging).`]);
   assert.deepEqual(await problemsWith({}, { voters: [1, 2, 4100] }), []);
+  assert.deepEqual(await problemsWith({}, { voters: [1, 2] }), ["1 partition has fewer than 3 copies."]);
 });

@@ -223,10 +223,9 @@ export class Raft {
     restoreSnapshot(this.#core, snapshot);
   }
 
-  /** Returns the bytes of entries that a replica has not acknowledged yet; 0 if it has stopped responding. */
+  /** Returns the bytes of entries that a replica has not acknowledged yet. */
   inflightBytesTo(replica: ReplicaId): number {
-    const progress = this.#core.progress.get(replica);
-    return progress?.recentlyActive === true ? progress.inflights.bytes : 0;
+    return this.#core.progress.get(replica)?.inflights.bytes ?? 0;
   }
 
   hasReady(): boolean {

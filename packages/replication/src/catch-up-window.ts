@@ -1,36 +1,84 @@
 // Bounds the committed entries in flight to each node, over all groups. Raft's own window is for one group, so a node
 // that returns with a thousand replicas would get more than the transport queues: the rest would be dropped, read from
-// the log again and sent again. A group that is refused asks again at its next acknowledgement or heartbeat.
+// the log again and sent again.
+//
+// A group that is refused asks again at its next acknowledgement or heartbeat. The groups take turns in rounds: one
+// that has sent an append waits for all that were refused their first.
+import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { ReplicaId } from "@azimuth/raft/types.ts";
 import type { Group } from "./group.ts";
 import { nodeOfReplica } from "./host-api.ts";
 
-export class CatchUpWindow {
-  readonly #bytesMax: number;
-  /** For each node, the groups that may have a backlog in flight to it, with their replica there. */
-  readonly #sendersByNode = new Map<number, Map<Group, ReplicaId>>();
+/** The time after which unacknowledged entries no longer count, because their replica may be gone. */
+const inflightMsMax = 10_000;
+/** The time after which a group that has not asked again loses its turn. */
+const turnMsMax = 1000;
 
-  constructor(bytesMax: number) {
+interface NodeWindow {
+  readonly sentByGroup: Map<Group, { readonly to: ReplicaId; readonly at: number }>;
+  readonly servedInRound: Set<number>;
+  /** The groups that wait for their turn in this round, in the order of their last requests. */
+  readonly refusedAtByGroup: Map<number, number>;
+}
+
+export class CatchUpWindow {
+  readonly #clock: Clock;
+  readonly #bytesMax: number;
+  readonly #windowByNode = new Map<number, NodeWindow>();
+
+  constructor(clock: Clock, bytesMax: number) {
+    this.#clock = clock;
     this.#bytesMax = bytesMax;
   }
 
-  /** Returns whether a leader may send one more append. Half of the window is left to groups with none in flight. */
+  /** Returns whether a leader may send one more append. */
   admits(group: Group, to: ReplicaId): boolean {
-    const node = nodeOfReplica(to);
-    const senders = this.#sendersByNode.get(node) ?? new Map<Group, ReplicaId>();
-    this.#sendersByNode.set(node, senders);
-    let total = 0;
-    for (const [sender, replica] of senders) {
-      const bytes = sender.closed ? 0 : sender.raft.inflightBytesTo(replica);
-      if (bytes === 0) senders.delete(sender);
-      total += bytes;
+    const now = this.#clock.now();
+    const window = this.#windowOf(nodeOfReplica(to));
+    const { sentByGroup, servedInRound, refusedAtByGroup } = window;
+    if (servedInRound.has(group.id)) {
+      if (hasWaitingGroup(window, now)) return false;
+      servedInRound.clear();
     }
-    if (total >= (senders.has(group) ? this.#bytesMax / 2 : this.#bytesMax)) return false;
-    senders.set(group, to);
+    refusedAtByGroup.delete(group.id);
+    if (inflightBytes(window, now) >= this.#bytesMax) {
+      refusedAtByGroup.set(group.id, now);
+      return false;
+    }
+    servedInRound.add(group.id);
+    sentByGroup.set(group, { to, at: now });
     return true;
   }
 
   forget(group: Group): void {
-    for (const senders of this.#sendersByNode.values()) senders.delete(group);
+    for (const { sentByGroup, servedInRound } of this.#windowByNode.values()) {
+      sentByGroup.delete(group);
+      servedInRound.delete(group.id);
+    }
   }
+
+  #windowOf(node: number): NodeWindow {
+    const window = this.#windowByNode.get(node)
+      ?? { sentByGroup: new Map(), servedInRound: new Set(), refusedAtByGroup: new Map() };
+    this.#windowByNode.set(node, window);
+    return window;
+  }
+}
+
+function hasWaitingGroup({ refusedAtByGroup }: NodeWindow, now: number): boolean {
+  for (const [group, refusedAt] of refusedAtByGroup) {
+    if (now - refusedAt <= turnMsMax) return true;
+    refusedAtByGroup.delete(group);
+  }
+  return false;
+}
+
+function inflightBytes({ sentByGroup }: NodeWindow, now: number): number {
+  let total = 0;
+  for (const [group, { to, at }] of sentByGroup) {
+    const bytes = now - at > inflightMsMax ? 0 : group.raft.inflightBytesTo(to);
+    if (bytes === 0) sentByGroup.delete(group);
+    total += bytes;
+  }
+  return total;
 }

@@ -14,7 +14,7 @@ import type { ApplyPipeline } from "./apply-pipeline.ts";
 import type { Flusher } from "./flusher.ts";
 import type { Group } from "./group.ts";
 import type { HostContext } from "./host-context.ts";
-import type { ReplicationLimits } from "./limits.ts";
+import { tailEntriesOf, type ReplicationLimits } from "./limits.ts";
 import { retainedIndexes } from "./log-retention.ts";
 
 /** The size from which a log keeps no tail. Tails are outside the node's budget, so they must be small. */
@@ -93,7 +93,6 @@ export function cutIndex(group: Group, neededIndex: number, limits: ReplicationL
   const { log } = group;
   const unneeded = Math.min(group.durableApplied, log.lastIndex(), neededIndex - 1);
   const idle = group.appliedAtLastCheck === log.lastIndex();
-  const tail = Math.min(limits.logTailEntries, Math.floor(limits.retainedEntriesMin / 2));
-  const cut = idle || log.bytes >= tailLogBytesMax ? unneeded : unneeded - tail;
+  const cut = idle || log.bytes >= tailLogBytesMax ? unneeded : unneeded - tailEntriesOf(limits);
   return cut >= log.firstIndex() ? cut : undefined;
 }

@@ -76,8 +76,8 @@ export class Group {
   /** The applied index at compaction's last check of this group. */
   appliedAtLastCheck = 0;
 
-  /** The first entry that the leader keeps for a member (log-retention.ts); 0 until a leader has said so. */
-  neededIndex = 0;
+  /** The first entry that the leader keeps for a member (log-retention.ts); 0 if that leader is of version 0.7. */
+  neededIndex = 1;
   /** The entry after the snapshot that this replica receives, until the leader has continued its log; otherwise 0. */
   indexAfterCopy = 0;
   readonly healingByReplica = new Map<ReplicaId, HealingMember>();

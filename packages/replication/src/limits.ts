@@ -95,6 +95,11 @@ export const defaultReplicationLimits: ReplicationLimits = {
   catchUpWindowBytes: 16 << 20,
 };
 
+/** Returns the entries that a log keeps before those that a member is known to need. */
+export function tailEntriesOf({ logTailEntries, retainedEntriesMin }: ReplicationLimits): number {
+  return Math.min(logTailEntries, Math.floor(retainedEntriesMin / 2));
+}
+
 /** Returns the shortest time for which a follower waits for its leader. */
 export function electionTimeoutMsOf(limits: Partial<ReplicationLimits> = {}): number {
   const { tickMs, electionTimeoutTicks } = { ...defaultReplicationLimits, ...limits };

@@ -10,7 +10,7 @@
 import type { ProgressStatus } from "@azimuth/raft/raft.ts";
 import type { Group } from "./group.ts";
 import type { HostContext } from "./host-context.ts";
-import { electionTimeoutMsOf } from "./limits.ts";
+import { electionTimeoutMsOf, tailEntriesOf } from "./limits.ts";
 
 /** The work of replicating one entry, as the bytes of data that cost as much. */
 const entryOverheadBytes = 256;
@@ -26,7 +26,7 @@ const ordinaryShare = 0.5;
 /** What a leader remembers of a member between two compactions. */
 export interface HealingMember {
   /** The entry after the last snapshot that the member began to receive; 0 without one. */
-  readonly neededIndex: number;
+  neededIndex: number;
   /** The time until which its backlog is kept, whatever that costs. */
   healingUntil: number;
   /** The entries of its backlog at the last check. */
@@ -73,29 +73,43 @@ function backlogsAtFollower(context: HostContext, group: Group): readonly Backlo
   const backlog = backlogFrom(group, group.neededIndex, false);
   if (isCheaperThanSnapshot(context, backlog)) return [backlog];
   if (group.neededIndex === 0) return [];
-  // The leader keeps so costly a backlog only for a member that is healing.
+  // The leader keeps so costly a backlog only for a member that is healing. So did this replica before a restart.
   group.healingUntil = healingDeadline(context);
   return [{ ...backlog, isHealing: true }];
 }
 
 function backlogsOfMember(context: HostContext, group: Group, progress: ProgressStatus): readonly Backlog[] {
-  const { replica, match } = progress;
-  const now = context.clock.now();
-  // A new leader waits for a member's first heartbeat response, which says whether it is being copied.
-  const healingUntil = Math.max(group.healingUntil, match === 0 ? now + electionTimeoutMsOf(context.limits) : 0);
-  const member = group.healingByReplica.get(replica) ?? { neededIndex: 0, healingUntil, entries: 0 };
+  const { match, next } = progress;
+  const member = observeMember(context, group, progress);
+  const isHealing = context.clock.now() < member.healingUntil;
   const neededIndex = Math.max(match + 1, member.neededIndex);
-  // A member that has acknowledged nothing to this leader may need any entry.
   const isKnown = neededIndex > 1;
-  if (isKnown && neededIndex < group.log.firstIndex()) return [];
-  const backlog = backlogFrom(group, neededIndex, false);
+  const needsSnapshot = (isKnown ? neededIndex : next) < group.log.firstIndex();
+  if (needsSnapshot && (isKnown || !isHealing)) return [];
+  // A member that has acknowledged nothing to this leader may need the whole log, or only what follows the election.
+  return (isKnown ? [neededIndex] : [1, next - tailEntriesOf(context.limits)])
+    .map((index) => backlogFrom(group, index, isHealing))
+    .filter((backlog) => isHealing || isCheaperThanSnapshot(context, backlog));
+}
+
+/** Prolongs a member's healing if its backlog has shrunk, and ends it when the member keeps up. */
+function observeMember(context: HostContext, group: Group, { replica, match }: ProgressStatus): HealingMember {
+  // A new leader waits for a member's first heartbeat response, which says whether it is being copied.
+  const awaitedUntil = match === 0 ? context.clock.now() + electionTimeoutMsOf(context.limits) : 0;
+  const member = group.healingByReplica.get(replica)
+    ?? { neededIndex: 0, healingUntil: Math.max(group.healingUntil, awaitedUntil), entries: 0 };
+  group.healingByReplica.set(replica, member);
+  if (match === 0 || match + 1 < member.neededIndex) return member;
+  const backlog = backlogFrom(group, match + 1, false);
   const isCheap = isCheaperThanSnapshot(context, backlog);
-  if (match > 0 && backlog.entries < member.entries) member.healingUntil = healingDeadline(context);
+  if (isCheap && match >= group.earlierCommit) {
+    member.neededIndex = 0;
+    member.healingUntil = 0;
+  } else if (backlog.entries < member.entries && (!isCheap || member.neededIndex > 0)) {
+    member.healingUntil = healingDeadline(context);
+  }
   member.entries = backlog.entries;
-  const hasCaughtUp = isCheap && match + 1 >= member.neededIndex && match >= group.earlierCommit;
-  group.healingByReplica.set(replica, hasCaughtUp ? { neededIndex: 0, healingUntil: 0, entries: 0 } : member);
-  const isHealing = now < member.healingUntil;
-  return isCheap || isHealing ? [{ ...backlog, isHealing }] : [];
+  return member;
 }
 
 /** Estimates the bytes from the mean entry. They become exact when the log has been truncated up to the backlog. */

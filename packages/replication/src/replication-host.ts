@@ -154,7 +154,7 @@ class Host implements NodeReplicationHost {
       declaredBytesOf: options.declaredBytesOf,
       snapshotBytesOf: (group) => (options.bytesOf?.(group) ?? 0) + (options.declaredBytesOf?.(group) ?? 0),
       spareBytes: options.spareBytes,
-      catchUpWindow: new CatchUpWindow(limits.catchUpWindowBytes),
+      catchUpWindow: new CatchUpWindow(clock, limits.catchUpWindowBytes),
       groups: new Map(),
       counters: newCounters(),
       listener: options.listener,

@@ -32,7 +32,9 @@ export class SnapshotProgress {
     this.#bytes += bytes;
   }
 
-  hasStalled(timeoutMs: number): boolean {
+  /** Returns whether to give up. Only a transfer that has taken longer than the timeout waits for a new connection. */
+  hasStalled(timeoutMs: number, isDisconnected: boolean): boolean {
+    if (isDisconnected && this.activeMs < timeoutMs) return true;
     return this.silentMs > Math.max(timeoutMs, stallShareMax * this.activeMs);
   }
 

@@ -38,6 +38,7 @@ interface Receiving {
   readonly header: SnapshotChunkMessage;
   readonly meta: SnapshotMeta;
   nextSequence: number;
+  acknowledged: number;
   readonly expectedBytes: number;
   readonly progress: SnapshotProgress;
   /** Whether everything is written and flushed, and Raft was asked to make it the log's start. */
@@ -83,7 +84,7 @@ export class SnapshotReceiver {
     for (const receiving of [...this.#byGroup.values()]) {
       if (receiving.installing || receiving.group.resetting) continue;
       const gone = nodeOfReplica(receiving.header.from) === nodeGone;
-      if (gone || receiving.progress.hasStalled(this.#context.limits.snapshotTimeoutMs)) this.#abort(receiving);
+      if (receiving.progress.hasStalled(this.#context.limits.snapshotTimeoutMs, gone)) this.#abort(receiving);
     }
   }
 
@@ -141,6 +142,7 @@ export class SnapshotReceiver {
       header: message,
       meta,
       nextSequence: 1,
+      acknowledged: 0,
       expectedBytes,
       progress: new SnapshotProgress(this.#context.clock),
       installing: false,
@@ -211,10 +213,12 @@ export class SnapshotReceiver {
 
   #content(receiving: Receiving, message: SnapshotChunkMessage): void {
     const { group, meta } = receiving;
-    const intact = checksumOf(message.pairs) === message.checksum;
-    const expected = message.sequence === receiving.nextSequence;
-    if (!intact || !expected || receiving.installing) {
-      if (!receiving.installing) this.#abort(receiving);
+    // The sender repeats all chunks after the last acknowledged one.
+    if (message.sequence !== receiving.nextSequence || receiving.installing) {
+      return this.#reply({ ...message, sequence: receiving.acknowledged }, "continue");
+    }
+    if (checksumOf(message.pairs) !== message.checksum) {
+      this.#abort(receiving);
       return this.#reply(message, "refused");
     }
     receiving.nextSequence++;
@@ -230,7 +234,10 @@ export class SnapshotReceiver {
     }
     this.#context.engine.write(operations, () => {
       if (!this.#isCurrent(receiving)) return;
-      if (!message.last) return this.#reply(message, "continue");
+      if (!message.last) {
+        receiving.acknowledged = message.sequence;
+        return this.#reply(message, "continue");
+      }
       this.#parts.flusher.flush(() => {
         if (this.#isCurrent(receiving)) this.#install(receiving);
       });

@@ -9,7 +9,7 @@
 // until then Raft considers the snapshot in flight and sends none.
 import { buggify } from "@azimuth/foundation/buggify.ts";
 import type { Message, ReplicaId } from "@azimuth/raft/types.ts";
-import type { SnapshotReplyMessage } from "@azimuth/rpc/messages.ts";
+import type { SnapshotChunkMessage, SnapshotReplyMessage } from "@azimuth/rpc/messages.ts";
 import type { EngineIterator, EngineSnapshot, KeyValue } from "@azimuth/storage/engine.ts";
 import { appliedKey, decodeAppliedState } from "@azimuth/storage/keys/applied-key.ts";
 import { type Group, membersOf } from "./group.ts";
@@ -19,6 +19,9 @@ import { noteCopy } from "./log-retention.ts";
 import { checksumOf, encodeSnapshotHeader, type SnapshotHeader } from "./snapshot-codec.ts";
 import { SnapshotProgress } from "./snapshot-progress.ts";
 import type { KeyRange } from "./state-machine.ts";
+
+/** The share of the timeout after which chunks are sent again. A change of connection or relay may lose some. */
+const resendShare = 0.3;
 
 interface Stream {
   readonly id: number;
@@ -34,6 +37,9 @@ interface Stream {
   declaredBytes: number;
   sent: number;
   acknowledged: number;
+  /** The chunks after the header that are in flight. */
+  unacknowledged: SnapshotChunkMessage[];
+  lastSentAt: number;
   /** Whether an engine read or a rate-limit pause is in progress. */
   waiting: boolean;
   /** Whether the state machine is reading from `engine`. It reads in several steps, and cannot be interrupted. */
@@ -82,6 +88,8 @@ export class SnapshotSender {
       declaredBytes: this.#context.declaredBytesOf?.(group.id) ?? 0,
       sent: 0,
       acknowledged: -1,
+      unacknowledged: [],
+      lastSentAt: 0,
       waiting: true,
       isReadingState: false,
       complete: false,
@@ -120,22 +128,32 @@ export class SnapshotSender {
     if (message.status === "installed") return this.#finish(stream, true);
     noteCopy(this.#context, stream.group, { replica: stream.to, neededIndex: (stream.header?.index ?? 0) + 1 });
     stream.acknowledged = Math.max(stream.acknowledged, message.sequence);
+    stream.unacknowledged = stream.unacknowledged.filter(({ sequence }) => sequence > stream.acknowledged);
     this.#pump(stream);
   }
 
-  /** Aborts streams that have stalled, that the log no longer continues, or whose receiver's node is down. */
+  /** Aborts streams that have stalled or become useless, and repeats the chunks that may have been lost. */
   sweep(nodeGone?: number): void {
+    const { clock, limits: { snapshotTimeoutMs } } = this.#context;
     for (const stream of [...this.#streams.values()]) {
-      const { group } = stream;
-      const leads = group.leads && group.raft.term === stream.term;
-      const gone = nodeOfReplica(stream.to) === nodeGone;
-      const isUseless = stream.acknowledged < 0 ? !leads : (stream.header?.index ?? 0) + 1 < group.log.firstIndex();
-      const isDue = group.incarnation !== stream.incarnation || isUseless || gone
-        || stream.progress.hasStalled(this.#context.limits.snapshotTimeoutMs);
+      const node = nodeOfReplica(stream.to);
+      const isDue = this.#isUseless(stream) || stream.progress.hasStalled(snapshotTimeoutMs, node === nodeGone);
+      const silentMs = Math.min(stream.progress.silentMs, clock.now() - stream.lastSentAt);
       if (isDue || buggify("a snapshot is given up half-way")) {
         this.#finish(stream, false);
+      } else if (silentMs > resendShare * snapshotTimeoutMs) {
+        stream.lastSentAt = clock.now();
+        for (const chunk of stream.unacknowledged) this.#context.send(node, chunk);
       }
     }
+  }
+
+  #isUseless({ group, incarnation, term, to, header, acknowledged }: Stream): boolean {
+    if (group.incarnation !== incarnation) return true;
+    if (header === undefined || acknowledged < 0) return !group.leads || group.raft.term !== term;
+    if (header.index + 1 >= group.log.firstIndex()) return !membersOf(group.applied.config).includes(to);
+    this.#context.log.warn("the writes during a snapshot exceeded the space for the log", { group: group.id, to });
+    return true;
   }
 
   /** The lowest index whose successors a receiver will need; Infinity when nothing is sent for this group. */
@@ -200,7 +218,7 @@ export class SnapshotSender {
     const durationMs = (bytes * 1000) / limits.snapshotBytesPerSecond;
     this.#nextSendAt = Math.max(this.#nextSendAt, clock.now()) + durationMs;
     const sequence = stream.sent++;
-    this.#context.send(nodeOfReplica(stream.to), {
+    const chunk: SnapshotChunkMessage = {
       kind: "snapshot-chunk",
       group: stream.group.id,
       from: stream.group.replica,
@@ -212,7 +230,10 @@ export class SnapshotSender {
       pairs,
       checksum: checksumOf(pairs),
       last,
-    });
+    };
+    if (sequence > 0) stream.unacknowledged.push(chunk);
+    stream.lastSentAt = clock.now();
+    this.#context.send(nodeOfReplica(stream.to), chunk);
   }
 
   #finish(stream: Stream, installed: boolean): void {
@@ -221,11 +242,12 @@ export class SnapshotSender {
     stream.iterator?.close();
     if (!stream.isReadingState) stream.engine.close();
     const { counters, log } = this.#context;
-    if (!installed) {
+    // A receiver that is busy rejects the header, which is no failure.
+    if (!installed && stream.acknowledged >= 0) {
       counters.snapshotsFailed++;
       log.info("snapshot aborted", { group: stream.group.id, to: stream.to, chunks: stream.sent });
-      return this.#reportLater(stream.group, stream.incarnation, stream.to);
     }
+    if (!installed) return this.#reportLater(stream.group, stream.incarnation, stream.to);
     counters.snapshotsSent++;
     this.#report(stream.group, stream.incarnation, stream.to, true);
   }

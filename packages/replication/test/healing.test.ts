@@ -1,8 +1,11 @@
 // Tests what a catch-up costs: which backlogs the logs keep, how often a replica is copied, and what it reports.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { CatchUpWindow } from "../src/catch-up-window.ts";
+import type { Group } from "../src/group.ts";
 import type { CatchUp } from "../src/host-api.ts";
 import { TestCluster, type TestNode } from "./test-cluster.ts";
+import { VirtualClock } from "./virtual-clock.ts";
 
 const limits = {
   compactionPeriodMs: 200, flushAfterBytes: 1, logTailEntries: 2, retainedEntriesMin: 20, retainedBytesMin: 5000,
@@ -153,4 +156,64 @@ test("the backlogs of many groups share one window, and each entry is sent once 
   for (const group of groups) cluster.converge(group);
   assert.equal(sentBytes, groups.length * 6 * entryBytes);
   assert.ok(inflightBytesMax <= 2 * catchUpWindowBytes, `two leaders had ${inflightBytesMax} bytes in flight`);
+});
+
+for (const kind of ["snapshot-chunk", "snapshot-reply"]) {
+  test(`a copy continues after the loss of every ${kind} for a second`, () => {
+    const { cluster, leader, away, returnUntil } = afterAbsence();
+    returnUntil(() => copiedBytes(away) > 10_000);
+    cluster.network.filter = (sent) => (sent.kind === kind ? undefined : sent);
+    cluster.clock.advance(1000);
+    cluster.network.filter = (sent) => sent;
+    for (const stored of cluster.converge(7)) assert.equal(stored.length, 200);
+    assert.deepEqual([copiedBytes(away), leader.host.stats().snapshotsFailed], [20_000, 0]);
+  });
+}
+
+test("a long copy continues after a reconnection", () => {
+  const { cluster, leader, away, returnUntil } = afterAbsence({ limits: { ...limits, snapshotTimeoutMs: 2000 } });
+  returnUntil(() => copiedBytes(away) > 15_000);
+  cluster.network.disconnect(leader.number, away.number);
+  for (const stored of cluster.converge(7)) assert.equal(stored.length, 200);
+  assert.equal(copiedBytes(away), 20_000);
+});
+
+test("a new leader gives up on an absent member only once", () => {
+  const { cluster, other, handOver } = afterAbsence();
+  handOver();
+  for (const count of [100, 10]) {
+    write(cluster, 7, count);
+    cluster.clock.advance(2000);
+    assert.equal(other.logStore.group(7)!.bytes, 0);
+  }
+});
+
+test("a leader's short absence costs no copy when the backlog of another member is dropped", () => {
+  const cluster = new TestCluster({ seed: 73, nodes: 5, limits });
+  cluster.createGroup(7, [1, 2, 3, 4, 5]);
+  const leader = cluster.awaitLeader(7);
+  cluster.nodes.find((node) => node !== leader)!.crash();
+  write(cluster, 7, 15);
+  cluster.clock.advance(1000);
+  leader.crash();
+  write(cluster, 7, 12);
+  cluster.clock.advance(2000);
+  leader.start();
+  for (const stored of cluster.converge(7)) assert.equal(stored.length, 27);
+  assert.equal(copiedBytes(leader), 0);
+});
+
+test("a group that was refused has its turn before another sends again, unless it stops asking", () => {
+  const clock = new VirtualClock();
+  const window = new CatchUpWindow(clock, 100);
+  let inflight = 100;
+  const [busy, other] = [1, 2].map((id) => ({ id, raft: { inflightBytesTo: () => inflight } })) as unknown as [Group, Group];
+  const ask = (...groups: Group[]) => groups.map((group) => window.admits(group, 3));
+  assert.deepEqual(ask(busy, other), [true, false]);
+  inflight = 0;
+  assert.deepEqual(ask(busy, other, busy), [false, true, true]);
+  inflight = 100;
+  assert.deepEqual(ask(other), [false]);
+  clock.advance(11_000);
+  assert.deepEqual(ask(busy), [true]);
 });

@@ -37,9 +37,12 @@ function isOnDrainingNode(view: ClusterView, leader: GroupReport): boolean {
 export function isAtRest(view: ClusterView, { record, leader }: Led): boolean {
   const last = view.observations.lastTransferByGroup.get(record.partition);
   const isPastCooldown = last === undefined || view.now - last >= view.options.transferCooldownMs;
-  const isCopying = leader.progress.some(({ state, active }) => active && state === "snapshot");
   return isPastCooldown && record.replacing === undefined && !leader.joint && leader.preparesSplit !== true
-    && !isCopying;
+    && !isCopying(leader);
+}
+
+export function isCopying({ progress }: GroupReport): boolean {
+  return progress.some(({ state, active }) => active && state === "snapshot");
 }
 
 /** Returns the healthiest voters that could take over immediately. Only a draining node hands over to a worse one. */

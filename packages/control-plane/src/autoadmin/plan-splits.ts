@@ -9,6 +9,7 @@ import type { GroupReport } from "@azimuth/cluster/control/node-report.ts";
 import type { PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
 import type { ClusterView } from "./observations.ts";
 import { command, type Action } from "./action.ts";
+import { isCopying } from "./leaderships.ts";
 import { planGrowth } from "./plan-growth.ts";
 
 export function planSplits(view: ClusterView): readonly Action[] {
@@ -43,6 +44,8 @@ function planNext(view: ClusterView, { partition, splitting, replacing }: Partit
   if (lastSplit?.child === splitting.child) return [command({ operation: "RecordSplit", partition, ...lastSplit })];
   // A learner means that a membership change is in progress, during which nothing is split.
   if (replacing !== undefined) return [];
+  // The new partition would not know that it must keep its log for a replica that is being copied.
+  if (isCopying(leader)) return [];
   const instruction = { kind: "split" as const, group: partition, child: splitting.child, at: splitting.at };
   return [{ kind: "instruct", node: nodeOfReplica(leader.replica), instruction }];
 }
@@ -50,5 +53,5 @@ function planNext(view: ClusterView, { partition, splitting, replacing }: Partit
 /** `splitRests` means that a split would have to wait, as for an index that lags. */
 function isProgressing(view: ClusterView, { partition, replacing }: PartitionRecord): boolean {
   const { leader } = view.group(partition);
-  return leader !== undefined && leader.splitRests !== true && replacing === undefined;
+  return leader !== undefined && leader.splitRests !== true && replacing === undefined && !isCopying(leader);
 }

@@ -1,9 +1,11 @@
 // Words the progress of replicas that are catching up, and lists the partitions that lack a copy. The console and
 // `azimuth status` both show these texts.
 import { bytesText } from "@azimuth/foundation/bytes-text.ts";
-import type { HealingView, ImpairedReplica, PartitionView } from "../cluster-status.ts";
+import type { HealingView, ImpairedReplica, PartitionView, RegionDetails } from "../cluster-status.ts";
 import { fieldOf, numberAt, stringAt } from "../json-fields.ts";
 
+/** The replicas that a partition of a real cluster should have. */
+export const replicasMin = 3;
 /** The partitions that one problem names. */
 const namedMax = 3;
 /** The commit index of a group that has only had its first election. Its other replicas may not exist yet. */
@@ -31,7 +33,7 @@ function timeLeftText(ms: number): string {
 }
 
 /** Returns one sentence for each node on which partitions lack a copy, so that their number does not matter. */
-export function missingCopyProblems(partitions: readonly PartitionView[]): readonly string[] {
+export function missingCopyProblems({ partitions }: RegionDetails): readonly string[] {
   const missing = partitions.flatMap((partition) => (partition.impaired ?? [])
     .filter((replica) => replica.isExtra !== true && !onlyLags(replica))
     .filter(({ state }) => state !== "no data" || partition.commit > newGroupCommit)
@@ -47,6 +49,15 @@ export function missingCopyProblems(partitions: readonly PartitionView[]): reado
     const more = replicas.length > namedMax ? [`${replicas.length - namedMax} more`] : [];
     return `${start}: ${[...named, ...more].join("; ")}.`;
   }).toSorted();
+}
+
+/** Returns a sentence about the partitions that have lost a member, and have no replacement yet. */
+export function missingMemberProblems({ partitions, nodes }: RegionDetails): readonly string[] {
+  const wanted = Math.min(replicasMin, nodes.length);
+  const { length } = partitions.filter(({ voters, leader, commit, impaired }) =>
+    voters < wanted && leader !== null && commit > newGroupCommit && impaired === undefined);
+  const count = length === 1 ? "1 partition has" : `${length} partitions have`;
+  return length === 0 ? [] : [`${count} fewer than ${wanted} copies.`];
 }
 
 /** Returns whether a replica has its data and follows its leader, although with a delay. */

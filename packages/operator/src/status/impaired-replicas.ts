@@ -3,7 +3,7 @@
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import type { ImpairedReplica } from "../cluster-status.ts";
 import { fieldOf, listAt, numberAt } from "../json-fields.ts";
-import { healingIn } from "./healing.ts";
+import { healingIn, replicasMin } from "./healing.ts";
 
 export interface GroupReports {
   /** The report with the newest membership: the leader's, if there is one. */
@@ -17,8 +17,6 @@ export interface GroupReports {
 
 /** The number of entries from which a replica counts as behind. Under load, a few are always in flight. */
 const behindEntriesMin = 100;
-/** The replicas that a partition of a real cluster should have. */
-const replicasMin = 3;
 
 export function impairedReplicas(reports: GroupReports): readonly ImpairedReplica[] {
   const among = (members: string): readonly ImpairedReplica[] => listAt(reports.source, members)

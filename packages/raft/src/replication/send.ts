@@ -65,7 +65,7 @@ function entriesFor({ log, options }: RaftCore, progress: Progress): readonly En
   }
   if (progress.inflights.full) return noEntries;
   const isBacklog = progress.next <= log.committed;
-  if (isBacklog && (!progress.recentlyActive || options.admitsBacklog?.(progress.replica) === false)) return noEntries;
+  if (isBacklog && options.admitsBacklog?.(progress.replica) === false) return noEntries;
   return log.entries(progress.next, log.lastIndex + 1, bytesMax);
 }
 

@@ -7,7 +7,9 @@
 // failed sync the kernel may have dropped the very pages it failed to write.
 import { join } from "node:path";
 import { assert } from "@azimuth/foundation/assert.ts";
-import { durabilityOf, thisSystem, type DiskSystem, type Durability } from "@azimuth/foundation/disk/real-durability.ts";
+import {
+  durabilityOf, thisSystem, type DiskSystem, type Durability,
+} from "@azimuth/foundation/disk/real-durability.ts";
 import { makeFolders } from "@azimuth/foundation/real-folders.ts";
 import type { AppendFile, Files } from "./files.ts";
 

@@ -3,12 +3,12 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { toHex } from "@azimuth/foundation/bytes.ts";
 import { firstToken, lastToken } from "@azimuth/placement/token.ts";
-import { encodeChanges, encodeItems } from "../src/archive-format.ts";
+import { encodeChanges, encodeItems, type ArchivedItem } from "../src/archive-format.ts";
 import { changesKey, itemsKey, wholeItemsKey } from "../src/archive-names.ts";
 import { changesBetween } from "../src/changes-between.ts";
 import { createMemoryObjectStore } from "../src/memory-object-store.ts";
 import type { ObjectStore } from "../src/object-store.ts";
-import { openTableAt } from "../src/table-at.ts";
+import { openTableAt, type TableAt } from "../src/table-at.ts";
 
 const range = { partition: 1, epoch: 1, firstToken, lastToken };
 const everything = { first: firstToken, last: lastToken };
@@ -27,16 +27,22 @@ async function archiveOf({ items, changes }: { items: number; changes: number })
   return store;
 }
 
+async function pagesOf(table: TableAt): Promise<readonly (readonly ArchivedItem[])[]> {
+  const pages = [];
+  for await (const page of table.items(everything)) pages.push(page);
+  return pages;
+}
+
 test("pages of large items are small, whether they come from the snapshot or from changes", async () => {
   for (const sizes of [{ items: 20, changes: 0 }, { items: 1, changes: 20 }]) {
     const table = await openTableAt(await archiveOf(sizes), "t", 9);
-    assert.deepEqual(await Array.fromAsync(table.items(everything), (page) => page.length), [4, 4, 4, 4, 4]);
+    assert.deepEqual((await pagesOf(table)).map((page) => page.length), [4, 4, 4, 4, 4]);
   }
 });
 
 test("a change that is kept does not keep its whole object in memory", async () => {
   const table = await openTableAt(await archiveOf({ items: 1, changes: 20 }), "t", 9);
-  const items = (await Array.fromAsync(table.items(everything))).flat();
+  const items = (await pagesOf(table)).flat();
   assert.equal(Math.max(...items.flatMap((item) => [item.key.buffer.byteLength, item.value.buffer.byteLength])), value.length);
 });
 

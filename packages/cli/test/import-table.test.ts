@@ -174,13 +174,13 @@ test("quoted cells keep their spaces, and are still numbers in a column of numbe
 
 const manyRows = `Id,Note\n,invalid\n${Array.from({ length: 2000 }, (_, number) => `${number},x\n`).join("")}`;
 
-/** Returns a service whose third batch calls `disturb`. A result of that replaces the batch's execution. */
-function disturbed(disturb: (writes: Writes) => object | undefined): FakeService {
+/** Returns a service whose third batch calls `fault`. A result of that replaces the batch's execution. */
+function withFault(fault: (writes: Writes) => object | undefined): FakeService {
   const service = new FakeService();
   const call = service.call.bind(service);
   let batches = 0;
   service.call = async (operation, input) =>
-    (operation === "BatchWriteItem" && ++batches === 3 ? disturb(input as Writes) : undefined) ?? call(operation, input);
+    (operation === "BatchWriteItem" && ++batches === 3 ? fault(input as Writes) : undefined) ?? call(operation, input);
   return service;
 }
 
@@ -189,7 +189,7 @@ function pressCtrlC(): undefined {
 }
 
 test("after Ctrl-C the count is true, and the advised --skip writes exactly the other rows", async () => {
-  const service = disturbed(pressCtrlC);
+  const service = withFault(pressCtrlC);
   assert.match(await importSheet(service, manyRows, "--key", "Id"), /^Stopped: 75 items .* 1 row skipped.* with --skip 76\.$/);
   assert.equal(service.items.length, 75);
   assert.equal(await importSheet(service, manyRows, "--key", "Id", "--skip", "76"), "1,925 items imported into Orders.");
@@ -197,18 +197,18 @@ test("after Ctrl-C the count is true, and the advised --skip writes exactly the 
 });
 
 test("after a failure, --skip continues at the first batch that is unconfirmed", async () => {
-  const service = disturbed(() => assert.fail("No quorum"));
+  const service = withFault(() => assert.fail("No quorum"));
   await assert.rejects(importSheet(service, manyRows, "--key", "Id"), /50 items .* it failed: No quorum\..* with --skip 51\.$/);
 });
 
 test("Ctrl-C ends the retries of unprocessed items, and they are not counted", async () => {
-  const service = disturbed(({ RequestItems }) => pressCtrlC() ?? { UnprocessedItems: RequestItems });
+  const service = withFault(({ RequestItems }) => pressCtrlC() ?? { UnprocessedItems: RequestItems });
   await assert.rejects(importSheet(service, manyRows, "--key", "Id"), /50 items .* stopped with writes unconfirmed.* --skip 51\.$/);
 });
 
 test("an import whose last row was read before Ctrl-C is complete", async () => {
   const rows = `Id,Note\n${Array.from({ length: 60 }, (_, number) => `${number},x\n`).join("")}`;
-  assert.equal(await importSheet(disturbed(pressCtrlC), rows, "--key", "Id"), "60 items imported into Orders.");
+  assert.equal(await importSheet(withFault(pressCtrlC), rows, "--key", "Id"), "60 items imported into Orders.");
 });
 
 test("--skip must be a number of rows that the file has", async () => {

@@ -15,7 +15,7 @@ import type { Flusher } from "./flusher.ts";
 import type { Group } from "./group.ts";
 import type { HostContext } from "./host-context.ts";
 import { tailEntriesOf, type ReplicationLimits } from "./limits.ts";
-import { retainedIndexes } from "./log-retention.ts";
+import { retainedIndexes } from "./healing/log-retention.ts";
 
 /** The size from which a log keeps no tail. Tails are outside the node's budget, so they must be small. */
 const tailLogBytesMax = 1 << 20;

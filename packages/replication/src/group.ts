@@ -12,7 +12,7 @@ import type { ConfigState, Entry, HardState, ReplicaId, Role } from "@azimuth/ra
 import type { AppliedState } from "@azimuth/storage/keys/applied-key.ts";
 import type { GroupLog } from "@azimuth/storage/log-store.ts";
 import type { GroupStatus } from "./host-api.ts";
-import type { HealingMember } from "./log-retention.ts";
+import type { HealingMember } from "./healing/log-retention.ts";
 import { PendingReads } from "./pending-reads.ts";
 import { ProposalWaiters } from "./proposal-waiters.ts";
 import type { StateMachine } from "./state-machine.ts";

@@ -6,7 +6,7 @@ import type { Random } from "@azimuth/foundation/random.ts";
 import type { WireMessage } from "@azimuth/rpc/messages.ts";
 import type { Engine } from "@azimuth/storage/engine.ts";
 import type { LogStore } from "@azimuth/storage/log-store.ts";
-import type { CatchUpWindow } from "./catch-up-window.ts";
+import type { CatchUpWindow } from "./healing/catch-up-window.ts";
 import type { Group } from "./group.ts";
 import type { HealthMonitor } from "./health/health-monitor.ts";
 import type { ReplicationLimits } from "./limits.ts";

@@ -9,6 +9,7 @@
 //   failover.ts          early elections after the loss of a node
 //   health/              detection of a slow disk or network, after which this node leads nothing
 //   snapshot-*.ts, compaction.ts   replicas that are too far behind; logs that would grow
+//   healing/             which entries are kept for those replicas, and how fast they are sent
 //   group-lifecycle.ts   creation, restart, destruction
 // This file wires them and holds the timer and the interface for callers.
 import { assert } from "@azimuth/foundation/assert.ts";
@@ -24,7 +25,7 @@ import type { Engine } from "@azimuth/storage/engine.ts";
 import type { LogStore } from "@azimuth/storage/log-store.ts";
 import { AppendPipeline } from "./append-pipeline.ts";
 import { ApplyPipeline } from "./apply-pipeline.ts";
-import { CatchUpWindow } from "./catch-up-window.ts";
+import { CatchUpWindow } from "./healing/catch-up-window.ts";
 import { Compaction } from "./compaction.ts";
 import { maybeFailOver } from "./failover.ts";
 import { Flusher } from "./flusher.ts";

@@ -31,7 +31,7 @@ import { nodeOfReplica, type Healing } from "./host-api.ts";
 import type { HostContext } from "./host-context.ts";
 import { isPlausible } from "./plausible.ts";
 import { checksumOf, decodeSnapshotHeader } from "./snapshot-codec.ts";
-import { SnapshotProgress } from "./snapshot-progress.ts";
+import { SnapshotProgress } from "./healing/snapshot-progress.ts";
 
 interface Receiving {
   readonly group: Group;

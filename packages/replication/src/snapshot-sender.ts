@@ -15,9 +15,9 @@ import { appliedKey, decodeAppliedState } from "@azimuth/storage/keys/applied-ke
 import { type Group, membersOf } from "./group.ts";
 import { nodeOfReplica } from "./host-api.ts";
 import type { HostContext } from "./host-context.ts";
-import { noteCopy } from "./log-retention.ts";
+import { noteCopy } from "./healing/log-retention.ts";
 import { checksumOf, encodeSnapshotHeader, type SnapshotHeader } from "./snapshot-codec.ts";
-import { SnapshotProgress } from "./snapshot-progress.ts";
+import { SnapshotProgress } from "./healing/snapshot-progress.ts";
 import type { KeyRange } from "./state-machine.ts";
 
 /** The share of the timeout after which chunks are sent again. A change of connection or relay may lose some. */

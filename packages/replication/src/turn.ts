@@ -18,7 +18,7 @@ import type { Group } from "./group.ts";
 import { beatOf, messageOf, type Heartbeats } from "./heartbeats.ts";
 import { nodeOfReplica } from "./host-api.ts";
 import type { HostContext } from "./host-context.ts";
-import { noteCopy } from "./log-retention.ts";
+import { noteCopy } from "./healing/log-retention.ts";
 import { isPlausible, isPlausibleBeat } from "./plausible.ts";
 import { followsIntoQuiet, sleepsThrough } from "./quiescence.ts";
 import type { SnapshotReceiver } from "./snapshot-receiver.ts";

@@ -1,7 +1,7 @@
 // Tests what a catch-up costs: which backlogs the logs keep, how often a replica is copied, and what it reports.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { CatchUpWindow } from "../src/catch-up-window.ts";
+import { CatchUpWindow } from "../src/healing/catch-up-window.ts";
 import type { Group } from "../src/group.ts";
 import type { CatchUp } from "../src/host-api.ts";
 import { TestCluster, type TestNode } from "./test-cluster.ts";

@@ -24,7 +24,8 @@ test("a node's limits are those that were chosen", () => {
 
 test("a Raft group's limits are those that were chosen", () => {
   assert.deepEqual(defaultRaftOptions, {
-    electionTimeoutTicks: 10, heartbeatTicks: 2, probeBytesMax: 4 * kib, appendBytesMax: mib, inflightAppendsMax: 256, inflightBytesMax: 8 * mib,
+    electionTimeoutTicks: 10, heartbeatTicks: 2, probeBytesMax: 4 * kib,
+    appendBytesMax: mib, inflightAppendsMax: 256, inflightBytesMax: 8 * mib,
     committedBytesPerReadyMax: 8 * mib, uncommittedBytesMax: 16 * mib, pendingReadsMax: 100_000,
   });
 });

@@ -30,8 +30,8 @@ export const mutationsOnceDrawn: readonly Mutation[] = [
   {
     name: "start another snapshot while one is being installed",
     file: `${replication}/snapshot-receiver.ts`,
-    from: "      if (earlier.installing || group.resetting) return",
-    to: "      if (group.resetting) return",
+    from: "    return !installing && (",
+    to: "    return (",
   },
   {
     name: "abandon a snapshot that has arrived completely",

@@ -203,8 +203,8 @@ export const mutations: readonly Mutation[] = [
   {
     name: "truncate the log beyond what the engine has made durable",
     file: `${replication}/compaction.ts`,
-    from: "  const durable = Math.min(group.durableApplied, log.lastIndex(), pinned);",
-    to: "  const durable = Math.min(group.applied.index, log.lastIndex(), pinned);",
+    from: "Math.min(group.durableApplied, log.lastIndex(),",
+    to: "Math.min(group.applied.index, log.lastIndex(),",
   },
   {
     name: "open a replica whose log is damaged",

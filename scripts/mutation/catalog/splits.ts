@@ -109,8 +109,8 @@ export const mutationsOfSplits: readonly Mutation[] = [
   {
     name: "let blocked splits block others",
     file: "packages/control-plane/src/autoadmin/plan-splits.ts",
-    from: "leader !== undefined && leader.splitRests !== true && replacing === undefined;",
-    to: "leader !== undefined && replacing === undefined;",
+    from: "leader !== undefined && leader.splitRests !== true && replacing === undefined",
+    to: "leader !== undefined && replacing === undefined",
   },
   {
     name: "continue a scan after the range that the current map shows",

@@ -89,7 +89,8 @@ test("a node that is cut off is unready, also with idle leaders, and the others 
 test("a node that returns is unready until it has applied what was committed without it", async () => {
   // The node needs a snapshot, which arrives slowly.
   const replication = {
-    logTailEntries: 0, retainedEntriesMin: 50, compactionPeriodMs: 200, flushAfterMs: 300, snapshotChunkBytes: 500, snapshotBytesPerSecond: 4000,
+    logTailEntries: 0, retainedEntriesMin: 50, compactionPeriodMs: 200, flushAfterMs: 300,
+    snapshotChunkBytes: 500, snapshotBytesPerSecond: 4000,
   };
   const cluster = new ProbedCluster("behind", { replication, partitionsPerTable: 1, acceptsFaults: true });
   const { world } = cluster;

@@ -8,9 +8,9 @@
 //
 // Safety depends on none of this: a wrong decision costs a snapshot, or disk space.
 import type { ProgressStatus } from "@azimuth/raft/raft.ts";
-import type { Group } from "./group.ts";
-import type { HostContext } from "./host-context.ts";
-import { electionTimeoutMsOf, tailEntriesOf } from "./limits.ts";
+import type { Group } from "../group.ts";
+import type { HostContext } from "../host-context.ts";
+import { electionTimeoutMsOf, tailEntriesOf } from "../limits.ts";
 
 /** The work of replicating one entry, as the bytes of data that cost as much. */
 const entryOverheadBytes = 256;

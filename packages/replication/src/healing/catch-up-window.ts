@@ -6,8 +6,8 @@
 // that has sent an append waits for all that were refused their first.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { ReplicaId } from "@azimuth/raft/types.ts";
-import type { Group } from "./group.ts";
-import { nodeOfReplica } from "./host-api.ts";
+import type { Group } from "../group.ts";
+import { nodeOfReplica } from "../host-api.ts";
 
 /** The time after which unacknowledged entries no longer count, because their replica may be gone. */
 const inflightMsMax = 10_000;

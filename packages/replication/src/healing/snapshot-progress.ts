@@ -1,6 +1,6 @@
 // The progress of one snapshot transfer, at either end: whether it has stalled, and how long it will still take.
 import type { Clock } from "@azimuth/foundation/clock.ts";
-import type { Healing } from "./host-api.ts";
+import type { Healing } from "../host-api.ts";
 
 /** The share of its duration so far for which a transfer may stall, because its repetition would cost more. */
 const stallShareMax = 0.25;

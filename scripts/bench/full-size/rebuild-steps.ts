@@ -24,7 +24,7 @@ export function rebuild(condition: "idle" | "writes" | "busy" | "slow"): Step {
     prepare: async (run) => void await untilReplicated(run),
     async perform(run) {
       const victim = await chooseVictim(run);
-      if (condition === "slow") await run.cluster.run("delay", victim, "--ms", "100", "--for", "60m");
+      if (condition === "slow") await run.cluster.run("delay", victim, "--ms", "100", "--for", "60min");
       const programs = Array.from({ length: condition === "busy" ? availableParallelism() : 0 },
         () => startChild(process.execPath, ["-e", busyProgram]));
       let isOver = false;

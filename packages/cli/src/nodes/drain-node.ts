@@ -22,6 +22,8 @@ const copiesMs = 10_000;
 const stallMs = 30_000;
 /** The time for which the cluster may be unresponsive before the command fails. */
 const unresponsiveMsMax = 30_000;
+/** The time for which the cluster map of the responding node may lag behind the control plane. */
+const staleMapMsMax = 10_000;
 
 /** `canAdd` says whether `azimuth add-node` works on this cluster. */
 export async function drainNode(
@@ -40,7 +42,8 @@ export async function drainNode(
   const began = now();
   if (node.replicas > 0) {
     print(`${name} is being drained: its replicas move to other nodes. Ctrl-C ends only this report.\n`);
-    while ((await watchReplicas(deps, manager, (nodes) => leftOn(name, nodes))) === "stalled") {
+    const describe = drainProgress(deps, name);
+    while ((await watchReplicas(deps, manager, describe)) === "stalled") {
       print(`  nothing has moved for ${stallMs / 1000} s: \`${line("status")}\` shows what is missing\n`);
     }
   }
@@ -58,11 +61,18 @@ export async function undoDrain({ print }: ProgressDeps, manager: NodeManager, n
     : `${name} is back in service: replicas move to it until its zone is balanced.\n`);
 }
 
-function leftOn(name: string, nodes: readonly NodeReplicas[]): string | undefined {
-  const node = nodes.find((one) => one.name === name);
-  if (node === undefined || node.replicas === 0) return undefined;
-  if (node.state !== "draining") throw new CommandError(`The drain of ${name} was ended by another command.`);
-  return `${replicasText(node.replicas)} left${node.moving === 0 ? "" : `, ${node.moving} moving`}`;
+/** Returns the `describe` function of a drain. Any node may respond to a poll, so one response proves no undo. */
+function drainProgress({ now }: ProgressDeps, name: string): (nodes: readonly NodeReplicas[]) => string | undefined {
+  let notDrainingSince: number | undefined;
+  return (nodes) => {
+    const node = nodes.find((one) => one.name === name);
+    if (node === undefined || node.replicas === 0) return undefined;
+    notDrainingSince = node.state === "draining" ? undefined : notDrainingSince ?? now();
+    if (notDrainingSince !== undefined && now() - notDrainingSince > staleMapMsMax) {
+      throw new CommandError(`The drain of ${name} was ended by another command.`);
+    }
+    return `${replicasText(node.replicas)} left${node.moving === 0 ? "" : `, ${node.moving} moving`}`;
+  };
 }
 
 export function replicasText(count: number): string {
@@ -78,7 +88,7 @@ export async function watchReplicas(
   let changedAt = now();
   let respondedAt = now();
   let copiesAt = now();
-  const positionByCopy = new Map<string, number>();
+  const highestByPhase = new Map<string, number>();
   for (;;) {
     const nodes = await replicaCounts(manager).catch((error: unknown) => {
       if (now() - respondedAt > unresponsiveMsMax) throw error;
@@ -95,7 +105,7 @@ export async function watchReplicas(
       }
     }
     if (now() - Math.max(changedAt, copiesAt) >= copiesMs) {
-      if (await reportCopies(deps, positionByCopy)) changedAt = now();
+      if (await reportCopies(deps, highestByPhase)) changedAt = now();
       copiesAt = now();
     }
     if (now() - changedAt > stallMs) return "stalled";
@@ -103,8 +113,8 @@ export async function watchReplicas(
   }
 }
 
-/** Prints the copies that have advanced from their recorded positions, and returns whether there are any. */
-async function reportCopies({ status, print }: ProgressDeps, positionByCopy: Map<string, number>): Promise<boolean> {
+/** Prints the copies that have advanced beyond their highest positions, and returns whether there are any. */
+async function reportCopies({ status, print }: ProgressDeps, highestByPhase: Map<string, number>): Promise<boolean> {
   const { partitions } = await status().catch(() => ({ partitions: [] }));
   let hasAdvanced = false;
   for (const { group, replicas, impaired = [] } of partitions) {
@@ -113,8 +123,10 @@ async function reportCopies({ status, print }: ProgressDeps, positionByCopy: Map
       const copy = `partition ${group} on ${node}`;
       const position = healing.source === "snapshot" ? healing.copiedBytes
         : replicas.find((replica) => replica.node === node)?.applied ?? 0;
-      if (position === (positionByCopy.get(copy) ?? 0)) continue;
-      positionByCopy.set(copy, position);
+      // A snapshot counts bytes and the log counts entries, so each phase has its own maximum.
+      const phase = `${copy} from ${healing.source}`;
+      if (position <= (highestByPhase.get(phase) ?? 0)) continue;
+      highestByPhase.set(phase, position);
       print(`  ${copy}: ${healing.text}\n`);
       hasAdvanced = true;
     }

@@ -51,9 +51,9 @@ async function assertItems(ConsistentRead = true): Promise<void> {
 
 async function assertThreeEqualReplicas(): Promise<void> {
   assert.match(await azimuth("scrub --wait 60s"), /^(\d+) of \1 partitions have equal replicas/m);
-  const { partitions, problems } = await cluster.overview();
+  const { partitions } = await cluster.overview();
   assert.deepEqual(partitions.filter(({ voters, replicas }) => voters !== 3 || replicas.length !== 3), []);
-  assert.deepEqual(problems, []);
+  await eventually(async () => assert.deepEqual((await cluster.overview()).problems, []));
   await assertItems();
 }
 

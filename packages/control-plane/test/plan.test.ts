@@ -38,6 +38,7 @@ interface Situation {
   readonly lag?: number;
   readonly progress?: Partial<GroupReport["progress"][number]>;
   readonly preparesSplit?: boolean;
+  readonly copiesItems?: boolean;
   /** Whether it is time to balance the leaders. */
   readonly balances?: boolean;
   readonly learnerInitialised?: boolean;
@@ -85,7 +86,7 @@ function observe(situation: Situation, record: PartitionRecord): Observations {
       active: situation.silentRespond === true || !situation.silent?.includes(nodeOfReplica(other)),
       ...situation.progress,
     })),
-    preparesSplit: situation.preparesSplit ?? false,
+    preparesSplit: situation.preparesSplit ?? false, copiesItems: situation.copiesItems ?? false,
     items: 0, bytes: 0, corrupted: situation.corrupted?.includes(replica) ?? false,
   });
   const reports = new Map([...zoneByNode.keys()].map((node) => {
@@ -120,6 +121,7 @@ const situations: readonly (readonly [string, Situation, readonly object[]])[] =
   ["a voter's node is dead while the leader prepares a split", { silent: [3], preparesSplit: true }, [start(3, 4, "node-lost")]],
   ["the leader should move", { states: { 1: "draining" }, balances: true }, [{ kind: "transfer-leader", group: 1, to: 2 }]],
   ["the leader should move, but prepares a split", { states: { 1: "draining" }, balances: true, preparesSplit: true }, []],
+  ["the leader should move, but backfills an index", { states: { 1: "draining" }, balances: true, copiesItems: true }, []],
   ["the leader should move, but sends a snapshot", { states: { 1: "draining" }, balances: true, progress: { state: "snapshot" } }, []],
   ["a replica is missing", { record: { voters: [1, 2] } }, [start(0, 4, "too-few")]],
   ["a replica is missing, and a zone that has one has a spare, too",

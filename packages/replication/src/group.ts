@@ -12,10 +12,19 @@ import type { ConfigState, Entry, HardState, ReplicaId, Role } from "@azimuth/ra
 import type { AppliedState } from "@azimuth/storage/keys/applied-key.ts";
 import type { GroupLog } from "@azimuth/storage/log-store.ts";
 import type { GroupStatus } from "./host-api.ts";
-import type { HealingMember } from "./healing/log-retention.ts";
 import { PendingReads } from "./pending-reads.ts";
 import { ProposalWaiters } from "./proposal-waiters.ts";
 import type { StateMachine } from "./state-machine.ts";
+
+/** What a leader remembers of a member between two compactions (healing/log-retention.ts). */
+export interface HealingMember {
+  /** The entry after the last snapshot that the member began to receive; 0 without one. */
+  neededIndex: number;
+  /** The time until which its backlog is kept, whatever that costs. */
+  healingUntil: number;
+  /** The entries of its backlog at the last check. */
+  entries: number;
+}
 
 export class Group {
   readonly id: number;

@@ -20,8 +20,11 @@ import { checksumOf, encodeSnapshotHeader, type SnapshotHeader } from "./snapsho
 import { SnapshotProgress } from "./healing/snapshot-progress.ts";
 import type { KeyRange } from "./state-machine.ts";
 
-/** The share of the timeout after which chunks are sent again. A change of connection or relay may lose some. */
-const resendShare = 0.3;
+/**
+ * The share of the timeout after which chunks are sent again, because a change of connection or relay may lose some.
+ * It is late: repetitions congest a narrow link, and a receiver of version 0.7 aborts at one.
+ */
+const resendShare = 0.8;
 
 interface Stream {
   readonly id: number;

@@ -171,7 +171,7 @@ for (const kind of ["snapshot-chunk", "snapshot-reply"]) {
 }
 
 test("a long copy continues after a reconnection", () => {
-  const { cluster, leader, away, returnUntil } = afterAbsence({ limits: { ...limits, snapshotTimeoutMs: 2000 } });
+  const { cluster, leader, away, returnUntil } = afterAbsence({ limits: { ...limits, snapshotTimeoutMs: 3000 } });
   returnUntil(() => copiedBytes(away) > 15_000);
   cluster.network.disconnect(leader.number, away.number);
   for (const stored of cluster.converge(7)) assert.equal(stored.length, 200);

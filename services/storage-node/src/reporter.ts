@@ -85,6 +85,7 @@ export function createReporter(deps: ReporterDeps): Reporter {
         splitAt, splitRests: partition?.splitRests, splitBlocker: partition?.splitBlocker,
         splitCause: deps.hasEvents && splitAt !== undefined ? partition?.splitCause : undefined,
         stream: partition?.stream, archived: partition?.archived, preparesSplit: partition?.preparesSplit,
+        copiesItems: partition?.copiesItems,
       };
       if (more.splitBlocker !== undefined) deps.cannotSplit?.(group, more.splitBlocker);
       return [groupReportOf(status, damaged.has(group), partition?.statistics, more, partition?.metered)];

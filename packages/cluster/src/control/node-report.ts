@@ -48,6 +48,8 @@ export interface GroupReport extends ReportedStatus {
   readonly splitRests?: boolean;
   /** True while the leader reads the partition for a split. A change of leader or members would discard that work. */
   readonly preparesSplit?: boolean;
+  /** True while the leader backfills an index or uploads its items, which a change of leader would restart. */
+  readonly copiesItems?: boolean;
   /**
    * The stream to which this partition writes its changes (StreamDefinition.number). 0 means none any more; "retired"
    * means that the table was deleted and only its streams remain. Absent if it never had a stream.
@@ -123,6 +125,7 @@ export function groupReportOf(
     readonly splitBlocker?: SplitBlocker | undefined;
     readonly splitRests?: boolean | undefined;
     readonly preparesSplit?: boolean | undefined;
+    readonly copiesItems?: boolean | undefined;
     readonly stream?: StreamReported | undefined;
     readonly archived?: ArchiveReported | undefined;
   } = {},
@@ -144,6 +147,7 @@ export function groupReportOf(
     ...(more.splitBlocker === undefined ? {} : { splitBlocker: more.splitBlocker }),
     ...(more.splitRests === true ? { splitRests: true } : {}),
     ...(more.preparesSplit === true ? { preparesSplit: true } : {}),
+    ...(more.copiesItems === true ? { copiesItems: true } : {}),
     ...(more.stream === undefined ? {} : { stream: more.stream }),
     ...(more.archived === undefined ? {} : { archived: more.archived }),
     ...servedIn(metered),

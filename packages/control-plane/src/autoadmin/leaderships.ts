@@ -37,8 +37,12 @@ function isOnDrainingNode(view: ClusterView, leader: GroupReport): boolean {
 export function isAtRest(view: ClusterView, { record, leader }: Led): boolean {
   const last = view.observations.lastTransferByGroup.get(record.partition);
   const isPastCooldown = last === undefined || view.now - last >= view.options.transferCooldownMs;
-  return isPastCooldown && record.replacing === undefined && !leader.joint && leader.preparesSplit !== true
-    && !isCopying(leader);
+  return isPastCooldown && record.replacing === undefined && !leader.joint && !hasLongWork(leader);
+}
+
+/** Returns whether a leader is doing work that grows with its partition, and that its successor might repeat. */
+export function hasLongWork(leader: GroupReport | undefined): boolean {
+  return leader !== undefined && (leader.preparesSplit === true || leader.copiesItems === true || isCopying(leader));
 }
 
 export function isCopying({ progress }: GroupReport): boolean {

@@ -6,6 +6,7 @@ import { angleOf, type Ring } from "@azimuth/placement/ring.ts";
 import { healthRanks } from "@azimuth/replication/health/health-rank.ts";
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import type { NodeRecord, PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
+import { hasLongWork } from "./leaderships.ts";
 import type { ClusterView } from "./observations.ts";
 import { command, type Action } from "./action.ts";
 import { replicaCounts } from "../decide/placer.ts";
@@ -41,7 +42,7 @@ function awaitsNode(view: ClusterView): boolean {
 function movablePartitions(view: ClusterView, from: NodeRecord, to: NodeRecord): readonly PartitionRecord[] {
   return [...view.state.partitions.values()].filter((record) =>
     record.replacing === undefined && record.splitting === undefined && record.voters.length >= view.options.replicas
-    && view.group(record.partition).leader !== undefined && view.group(record.partition).leader?.preparesSplit !== true
+    && view.group(record.partition).leader !== undefined && !hasLongWork(view.group(record.partition).leader)
     && !record.voters.some((voter) => view.isDead(nodeOfReplica(voter)))
     && record.voters.some((voter) => nodeOfReplica(voter) === from.number)
     && replicaOn(record, to.number) === undefined);

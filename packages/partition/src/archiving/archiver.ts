@@ -65,6 +65,10 @@ export class Archiver {
     this.#writes = writes;
   }
 
+  get isUploadingItems(): boolean {
+    return this.#busy.has("items");
+  }
+
   /** Whether the last attempt to reach the object store failed. */
   get isFailing(): boolean {
     return this.#backoffUntil > 0;

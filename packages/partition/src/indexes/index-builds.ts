@@ -33,6 +33,10 @@ export class IndexBuilds {
     this.#queue = queue;
   }
 
+  get isBuilding(): boolean {
+    return this.#building;
+  }
+
   /** Starts a backfill if an index needs one. Call it periodically. */
   poll(): void {
     const { readyTerm } = this.#state;

@@ -8,7 +8,7 @@
 //
 // Safety depends on none of this: a wrong decision costs a snapshot, or disk space.
 import type { ProgressStatus } from "@azimuth/raft/raft.ts";
-import type { Group } from "../group.ts";
+import type { Group, HealingMember } from "../group.ts";
 import type { HostContext } from "../host-context.ts";
 import { electionTimeoutMsOf, tailEntriesOf } from "../limits.ts";
 
@@ -22,16 +22,6 @@ const healingPeriods = 20;
 const spaceShare = 0.4;
 /** The share of the node's budget that the backlogs of members that are not healing may use. */
 const ordinaryShare = 0.5;
-
-/** What a leader remembers of a member between two compactions. */
-export interface HealingMember {
-  /** The entry after the last snapshot that the member began to receive; 0 without one. */
-  neededIndex: number;
-  /** The time until which its backlog is kept, whatever that costs. */
-  healingUntil: number;
-  /** The entries of its backlog at the last check. */
-  entries: number;
-}
 
 interface Backlog {
   readonly group: Group;

@@ -5,8 +5,8 @@ import { bytesName, toHex } from "@azimuth/foundation/bytes.ts";
 import { pointAt, timeOfDayAt, type ArchiveClock } from "@azimuth/model/archives/archive-time.ts";
 import { isPast } from "@azimuth/placement/boundary.ts";
 import { tokenInRange, type TokenRange } from "@azimuth/placement/token.ts";
-import { decodeChanges } from "./archive-format.ts";
-import { listArchive } from "./archive-names.ts";
+import { decodeChanges, type ArchivedChange } from "./archive-format.ts";
+import { listArchive, type TableArchive } from "./archive-names.ts";
 import { readWhole, StoreProblem, type ObjectStore } from "./object-store.ts";
 import { copyOf, openTableAt, passesOver } from "./table-at.ts";
 
@@ -42,17 +42,23 @@ export async function changesBetween(
   const [from, to] = [start.time + 1, end.time + 1];
   const archive = await listArchive(store, table);
   if (archive.damage !== undefined) throw archive.damage;
-  const objects = archive.changes.filter(({ settled }) => settled >= from);
-  const objectsOf = ({ first, last }: TokenRange): typeof objects =>
-    objects.filter(({ firstToken, lastToken }) => !isPast(firstToken, last) && !isPast(first, lastToken));
-  async function* readPass(range: TokenRange): AsyncGenerator<ItemChange> {
+  const isInPeriod = ({ time }: ArchivedChange): boolean => time >= from && time < to;
+  /** Finds the objects with a change in the period. It reads them, because a name does not say when they begin. */
+  async function objectsOf({ first, last }: TokenRange): Promise<TableArchive["changes"]> {
+    const found: TableArchive["changes"][number][] = [];
+    for (const object of archive.changes) {
+      if (object.settled < from || isPast(object.firstToken, last) || isPast(first, object.lastToken)) continue;
+      if ((await readChanges(store, object.key)).some(isInPeriod)) found.push(object);
+    }
+    return found;
+  }
+  async function* readPass(range: TokenRange, objects: TableArchive["changes"]): AsyncGenerator<ItemChange> {
     const last = new Map<string, LastChange>();
-    for (const { key: name, epoch } of objectsOf(range)) {
-      const object = await readWhole(store, name);
-      if (object === undefined) throw new StoreProblem("Unavailable", `the archive lacks ${name}`);
-      for (const change of decodeChanges(name, object)) {
+    for (const { key: name, epoch, firstToken, lastToken } of objects) {
+      if (isPast(firstToken, range.last) || isPast(range.first, lastToken)) continue;
+      for (const change of await readChanges(store, name)) {
         const { key, time, index } = change;
-        if (time < from || time >= to || !tokenInRange(toHex(key), range.first, range.last)) continue;
+        if (!isInPeriod(change) || !tokenInRange(toHex(key), range.first, range.last)) continue;
         const known = last.get(bytesName(key));
         const ahead = known === undefined ? 1 : epoch - known.epoch || index - known.index;
         if (ahead > 0) last.set(bytesName(key), { ...copyOf(change), time: timeOfDayAt(clock, time), epoch, index });
@@ -71,7 +77,14 @@ export async function changesBetween(
   return {
     ranges: after.ranges,
     async* changes(range) {
-      for (const pass of passesOver(range, objectsOf(range))) yield* readPass(pass);
+      const objects = await objectsOf(range);
+      for (const pass of passesOver(range, objects)) yield* readPass(pass, objects);
     },
   };
+}
+
+async function readChanges(store: ObjectStore, name: string): Promise<readonly ArchivedChange[]> {
+  const object = await readWhole(store, name);
+  if (object === undefined) throw new StoreProblem("Unavailable", `the archive lacks ${name}`);
+  return decodeChanges(name, object);
 }

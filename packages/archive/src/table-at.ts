@@ -73,13 +73,19 @@ async function* readRange(
 }
 
 /** Divides a range between tokens, so that each part's share of these objects of changes fits in memory. */
-export function passesOver(
-  { first, last }: TokenRange, changes: readonly { readonly bytes: number }[],
-): readonly TokenRange[] {
-  const count = Math.ceil(changes.reduce((sum, { bytes }) => sum + bytes, 0) / changesBytesMax) || 1;
-  const parts = Math.min(count, Number(tokenToNumber(last) - tokenToNumber(first)) + 1);
+export function passesOver({ first, last }: TokenRange, changes: RangeAt["changes"]): readonly TokenRange[] {
+  let bytesInRange = 0;
+  for (const { bytes, firstToken, lastToken } of changes) {
+    const shared = countTokens({ first: max(first, firstToken), last: endsBefore(last, lastToken) ? last : lastToken });
+    if (shared > 0) bytesInRange += bytes * shared / countTokens({ first: firstToken, last: lastToken });
+  }
+  const parts = Math.min(Math.ceil(bytesInRange / changesBytesMax) || 1, countTokens({ first, last }));
   return splitTokenRange(tokenOfBoundary(first), tokenOfBoundary(last), parts).map((part, place) =>
     ({ first: place === 0 ? first : part.first, last: place === parts - 1 ? last : part.last }));
+}
+
+function countTokens({ first, last }: TokenRange): number {
+  return Number(tokenToNumber(last) - tokenToNumber(first)) + 1;
 }
 
 /** A version of an item. Versions are ordered by the partition's epoch, which a split raises, then by log index. */

@@ -58,3 +58,19 @@ test("an incremental export reads many changes in passes, and has each once", as
   assert.deepEqual(found, itemsOf(250).map(({ key }, number) => `${toHex(key)} ${number < 3}`));
   assert.equal(foundAtLastRead, 128);
 });
+
+test("changes for two passes are read once by an export of an earlier period, and once for half of the tokens", async () => {
+  const store = await archiveOf({ items: 1, changes: 250 });
+  const large = changesKey("t", { ...range, after: 2, through: 1000, settled: 10 });
+  let reads = 0;
+  const counting: ObjectStore = { ...store, get(key) {
+    if (key === large) reads++;
+    return store.get(key);
+  } };
+  const { changes } = await changesBetween(counting, "t", { from: 2, to: 5 });
+  assert.deepEqual([(await changes(everything).next()).done, reads], [true, 1]);
+  const table = await openTableAt(counting, "t", 9);
+  let items = 0;
+  for await (const page of table.items({ first: firstToken, last: "7fffffffffffffff" })) items += page.length;
+  assert.deepEqual([items, reads], [128, 2]);
+});

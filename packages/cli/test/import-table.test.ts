@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
+import { gzipSync } from "node:zlib";
 import { createMemoryObjectStore } from "@azimuth/archive/memory-object-store.ts";
 import { itemToJson } from "@azimuth/model/attribute-json.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
@@ -44,7 +45,7 @@ function importSheet(service: FakeService, content: string, ...flags: string[]):
   return importFile(service, "sheet.csv", content, ...flags);
 }
 
-async function importFile(service: FakeService, name: string, content: string, ...flags: string[]): Promise<string> {
+async function importFile(service: FakeService, name: string, content: string | Uint8Array, ...flags: string[]): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), "azimuth-import-"));
   try {
     writeFileSync(join(folder, name), content);
@@ -214,8 +215,23 @@ test("an import whose last row was read before Ctrl-C is complete", async () => 
 test("--skip must be a number of rows that the file has", async () => {
   const service = new FakeService();
   assert.deepEqual(parseCommandLine(["import", "a.csv", "Orders", "--skip", "1,000"]).kind, "usage-error");
+  await importSheet(service, "Id\n", "--key", "Id");
   await assert.rejects(importSheet(service, "Id\na\n", "--key", "Id", "--skip", "2"), /1 row, fewer than --skip\. Nothing was/);
+});
+
+test("--skip is rejected for a missing table, and is not advised if the table was never created", async () => {
+  const service = new FakeService();
+  await assert.rejects(importSheet(service, manyRows, "--key", "Id", "--skip", "2"), /no table Orders, so --skip/);
   assert.equal(service.table, undefined);
+  const call = service.call.bind(service);
+  service.call = (operation, input) => (operation === "CreateTable" ? Promise.reject(new Error("No quorum")) : call(operation, input));
+  await assert.rejects(importSheet(service, manyRows, "--key", "Id"), /the rest, repeat the command\.$/);
+});
+
+test("a truncated file must be repaired before the import continues", async () => {
+  const lines = Array.from({ length: 500 }, (_, number) => JSON.stringify({ Id: String(number), Note: "x".repeat(4000) }));
+  await assert.rejects(importFile(new FakeService(), "items.jsonl.gz", gzipSync(lines.join("\n")).subarray(0, -20), "--key", "Id"),
+    /truncated.* repair the file first, then repeat the command with --skip \d+\.$/);
 });
 
 test("the time left is estimated from the part of the file that this run has read", () => {

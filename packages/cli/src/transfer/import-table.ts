@@ -37,6 +37,7 @@ export async function importTable(
   }
   const found = await keyOfTable(client, table);
   if (found !== undefined) checkSameKey(table, found, command.key);
+  else if (skip > 0) throw new CommandError(`There is no table ${table}, so --skip has no import to continue.`);
   const path = command.file === "-" ? "-" : resolve(folder, command.file);
   const progress = new Progress(output);
   let input: InputFile | undefined;
@@ -84,6 +85,7 @@ async function writeRows(rows: AsyncIterable<ReadRow>, target: Target): Promise<
   const seen = new SeenKeys();
   let exists = !target.isNew;
   let [handled, isStopped] = [0, false];
+  let isReading = true;
   let start = { at: 0, share: 0 };
   const progressText = (): string => (handled < skip ? `${counted(handled, "row")} passed over`
     : importProgress({ items: writer.written, ms: performance.now() - start.at, from: start.share, to: input.share }));
@@ -101,23 +103,27 @@ async function writeRows(rows: AsyncIterable<ReadRow>, target: Target): Promise<
       if (isStopped) break;
       if (handled === skip) start = { at: performance.now(), share: input.share };
       progress.show(progressText);
+      isReading = false;
       if (handled >= skip) await write(row);
+      isReading = true;
       handled++;
     }
+    isReading = false;
     await writer.end();
-    if (!exists && !isStopped && errors.count === 0 && handled >= skip) await createTable(client, table, key);
+    if (!exists && !isStopped && errors.count === 0) await createTable(client, table, key);
   } catch (error) {
     const done = Math.max(skip, Math.min(handled, await writer.abandon()));
+    const advice = adviceAfter(exists ? done : 0, { isFileDamaged: isReading });
     const ending = progress.isStopped ? "it was stopped with writes unconfirmed" : "it failed";
     throw new CommandError(`${counted(writer.written, "item")} imported into ${table}, then ${ending}: ` +
-      `${(error as Error).message.replace(/[.?]?$/, (mark) => mark || ".")}${errors.summary} ${adviceAfter(done)}`);
+      `${(error as Error).message.replace(/[.?]?$/, (mark) => mark || ".")}${errors.summary} ${advice}`);
   } finally {
     await errors.end();
   }
   if (!isStopped && handled < skip) throw new FileProblem(`It has ${counted(handled, "row")}, fewer than --skip`);
   const summary = `${counted(writer.written, "item")} imported into ${table}${repeatsText(seen)}.${errors.summary}`;
   if (!isStopped) return { summary, isComplete: errors.count === 0 };
-  return { summary: `Stopped: ${summary} ${adviceAfter(Math.max(skip, handled))}`, isComplete: false };
+  return { summary: `Stopped: ${summary} ${adviceAfter(exists ? Math.max(skip, handled) : 0)}`, isComplete: false };
 }
 
 type BadRow = Extract<ReadRow, { problem: string }>;
@@ -142,8 +148,9 @@ function keyText(value: string | Uint8Array): string {
 }
 
 /** `rows` is the number of rows at the start of the file that are all written or reported as invalid. */
-function adviceAfter(rows: number): string {
-  return `To import the rest, repeat the command${rows === 0 ? "" : ` with --skip ${rows}`}.`;
+function adviceAfter(rows: number, { isFileDamaged = false } = {}): string {
+  const repair = isFileDamaged ? "repair the file first, then " : "";
+  return `To import the rest, ${repair}repeat the command${rows === 0 ? "" : ` with --skip ${rows}`}.`;
 }
 
 function repeatsText({ repeated, firstRepeated, isExact }: SeenKeys): string {

@@ -8,7 +8,7 @@ import { ScrubSchedule } from "../src/scrub/scrub-schedule.ts";
 import { DigestReader } from "../src/scrub/state-digest.ts";
 
 /** Digests a state that takes 190 seconds at the normal rate. Returns when that ended, and when the next scrub began. */
-function secondsOf(delaysCompaction: boolean): readonly number[] {
+function secondsOf(delaysCompaction: boolean, { isPeriodic = true } = {}): readonly number[] {
   let now = 0;
   const timers: (() => void)[] = [];
   const after = (delayMs: number, callback: () => void): void => {
@@ -26,7 +26,7 @@ function secondsOf(delaysCompaction: boolean): readonly number[] {
     clock, reader, intervalMs: 1000, idle: new IdleReplicas(() => 0), coordinator: { running: 0, begin: note },
     host: { groups: () => [1], status: () => ({ group: 1, role: "leader", initialised: true }) },
   } as never);
-  schedule.advance(1);
+  schedule.advance(1, { isPeriodic });
   reader.digest({ reader: snapshot, ranges: [{ start: Buffer.of(0), end: Buffer.of(1) }] }, note);
   for (const callback of timers) callback();
   for (; seconds.length < 2 && now < 1_000_000; now += 1000) schedule.tick();
@@ -36,4 +36,8 @@ function secondsOf(delaysCompaction: boolean): readonly number[] {
 test("a long scrub that delays a compaction ends sooner, and the next begins no sooner", () => {
   assert.deepEqual(secondsOf(false), [190, 190]);
   assert.deepEqual(secondsOf(true), [40, 190]);
+});
+
+test("the scrub of a new copy or a disputed group does not wait for the time that was saved", () => {
+  assert.deepEqual(secondsOf(true, { isPeriodic: false }), [40, 40]);
 });

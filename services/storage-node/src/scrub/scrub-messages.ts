@@ -40,8 +40,8 @@ export type ScrubMessage =
   | ScrubId & { readonly kind: "poll"; readonly replica: number }
   | Report
   | ScrubId & { readonly kind: "verdict"; readonly verdict: Verdict }
-  /** Asks the leader for a scrub ahead of its schedule. */
-  | { readonly kind: "request"; readonly group: number }
+  /** Asks the leader for a scrub ahead of its schedule: of a new copy or a disputed group, unless `isPeriodic`. */
+  | { readonly kind: "request"; readonly group: number; readonly isPeriodic?: boolean }
   /** Says that the sender's replica is closed. Followers of an idle group would not notice that of their leader. */
   | { readonly kind: "closed"; readonly group: number };
 

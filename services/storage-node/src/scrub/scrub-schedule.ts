@@ -39,6 +39,8 @@ export class ScrubSchedule {
   readonly #deps: ScheduleDeps;
   readonly #dueAtByGroup = new Map<number, number>();
   readonly #beganAtByGroup = new Map<number, number>();
+  /** The groups with a new copy or a dispute. They do not wait while the reader is ahead of its rate. */
+  readonly #unverifiedGroups = new Set<number>();
   /** For each caller of `request`, the outcomes that it has not been given yet. */
   readonly #outcomesByCaller = new Map<string, Map<number, ScrubOutcome>>();
   /** The groups that were due at the last tick, the most overdue last. */
@@ -74,11 +76,13 @@ export class ScrubSchedule {
     const tookMs = clock.now() - (this.#beganAtByGroup.get(group) ?? clock.now());
     const intervals = Math.min(Math.max(tookMs / scrubMsPerInterval, 1), intervalsMax);
     idle.noteVerdict(group, isEqual);
+    if (isEqual) this.#unverifiedGroups.delete(group);
     this.#setDue(group, isEqual ? intervals * intervalMs : Math.min(intervalMs, retryMs));
   }
 
   /** Makes a group due now, unless it is already. */
-  advance(group: number): void {
+  advance(group: number, { isPeriodic }: { readonly isPeriodic: boolean }): void {
+    if (!isPeriodic) this.#unverifiedGroups.add(group);
     this.#deps.idle.remove(group);
     this.#dueAtByGroup.set(group, Math.min(this.#dueAtByGroup.get(group) ?? Infinity, this.#deps.clock.now()));
   }
@@ -107,6 +111,7 @@ export class ScrubSchedule {
   #forget(group: number): void {
     this.#dueAtByGroup.delete(group);
     this.#beganAtByGroup.delete(group);
+    this.#unverifiedGroups.delete(group);
     this.#deps.idle.remove(group);
   }
 
@@ -115,7 +120,7 @@ export class ScrubSchedule {
     const { host, send } = this.#deps;
     const status = host.status(group);
     if (status?.role !== "follower" || status.leader === 0) return;
-    send(nodeOfReplica(status.leader), { kind: "request", group });
+    send(nodeOfReplica(status.leader), { kind: "request", group, isPeriodic: true });
   }
 
   #outcomesOf(caller: string): Map<number, ScrubOutcome> {
@@ -129,8 +134,9 @@ export class ScrubSchedule {
 
   #next(): void {
     const { clock, coordinator, reader } = this.#deps;
-    while (coordinator.running === 0 && !reader.isAhead && this.#due.length > 0) {
+    while (coordinator.running === 0 && this.#due.length > 0) {
       const group = this.#due.pop() as number;
+      if (reader.isAhead && !this.#unverifiedGroups.has(group)) continue;
       const status = this.#statusIfLeader(group);
       if (status === undefined || (this.#dueAtByGroup.get(group) ?? Infinity) > clock.now()) continue;
       return this.#begin(status, { isUrgent: false }, () => void clock.after(pauseMs, () => this.#next()));

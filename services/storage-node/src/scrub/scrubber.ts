@@ -127,7 +127,7 @@ export class Scrubber {
         return this.participant.begin(from, message);
       case "poll": return this.participant.poll(from, message);
       case "report": return this.#coordinator.receive(message);
-      case "request": return this.#schedule.advance(message.group);
+      case "request": return this.#schedule.advance(message.group, { isPeriodic: message.isPeriodic === true });
       case "closed": return this.#deps.host.replicaClosed(message.group, from);
       case "verdict":
         this.#schedule.noteVerdict(message.group, message.verdict.outcome === "equal");

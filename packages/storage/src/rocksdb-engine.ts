@@ -157,6 +157,9 @@ function createEngine(database: RocksDB, { clock, log, onFatal }: RocksDbEngineO
     compact(start, end, done) {
       if (!closing) calls.run(compactor.compact({ start, end }), done);
     },
+    pauseCompactor(isPaused) {
+      compactor.isPaused = isPaused;
+    },
     close(done) {
       if (closed) return clock.defer(done);
       closeWaiters.push(done);

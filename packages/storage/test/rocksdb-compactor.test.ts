@@ -123,3 +123,29 @@ test("a failed measurement is not fatal, and later reads find the garbage", asyn
   await settle();
   assert.ok(fileBytes() < loadedBytes / 100);
 });
+
+test("a paused compactor rewrites nothing, and removes the garbage when it resumes", async (context) => {
+  const { engine, entries, files, settle } = await openBench(context, { isEncrypted: true });
+  await load(engine);
+  await flush(engine);
+  const before = files();
+  engine.pauseCompactor!(true);
+  await write(engine, deleteRange("i", "j"));
+  await settle();
+  assert.deepEqual(files(), before);
+  engine.pauseCompactor!(false);
+  await settle();
+  assert.ok(await entries() <= 3);
+});
+
+test("small deleted ranges add up across rounds, and a repeated one counts once", async (context) => {
+  const { engine, entries, settle } = await openBench(context);
+  await load(engine);
+  await flush(engine);
+  for (const range of [deleteRange("i", "i106"), deleteRange("i", "i106"), deleteRange("i106", "j")]) {
+    assert.ok(await entries() > keys.length);
+    await write(engine, range);
+    await settle();
+  }
+  assert.ok(await entries() <= 4);
+});

@@ -1,7 +1,7 @@
 // Frees the disk space of deleted items while space is short. Deletions free space only when RocksDB has compacted the
 // files that held the items. It does that as more data is written, but on a full disk none is. So this file starts the
 // compaction of partitions that have shrunk much. The engine itself compacts only ranges that are almost empty
-// (packages/storage, rocksdb/compactor.ts).
+// (packages/storage, rocksdb/compactor.ts), whatever it must rewrite for that, so it is paused meanwhile.
 //
 // A compaction rewrites the remaining data before the old files are deleted. If there is no space for that, it is left
 // to RocksDB.
@@ -48,6 +48,7 @@ export function createReclaimer(
 
   return (status) => {
     poll();
+    engine.pauseCompactor?.(status !== undefined && status.room !== "enough");
     if (status === undefined || status.room === "enough" || isBusy) return;
     for (const [partition, { descriptor, bytes, bytesMax, pollsGone }] of tracked) {
       const isGone = pollsGone >= pollsGoneMin;

@@ -63,3 +63,11 @@ test("a deleted table's range is compacted whatever its size, a little later", (
   poll("short", 10);
   assert.deepEqual(compacted, [1]);
 });
+
+test("the engine's compactor is paused while space is short", () => {
+  const pauses: boolean[] = [];
+  const measured = createReclaimer({ pauseCompactor: (isPaused: boolean) => pauses.push(isPaused) } as unknown as Engine, () => []);
+  for (const room of ["short", "spent", "enough"] as const) measured({ room, freeBytes: 1, totalBytes: 9, reserveBytes: 1 });
+  measured(undefined);
+  assert.deepEqual(pauses, [true, true, false, false]);
+});

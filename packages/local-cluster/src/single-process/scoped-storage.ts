@@ -22,6 +22,7 @@ export function engineWithin(scope: ProcessScope, engine: Engine): Engine {
     flush: (done) => engine.flush(within(done)),
     approximateBytes: (start, end, done) =>
       engine.approximateBytes(start, end, (bytes) => scope.run(() => done(bytes))),
+    pauseCompactor: (isPaused) => engine.pauseCompactor?.(isPaused),
     compact: (start, end, done) => engine.compact(start, end, within(done)),
     close: (done) => engine.close(within(done)),
   };

@@ -80,6 +80,7 @@ export function encryptEngine(
     },
     flush: (done) => engine.flush(done),
     approximateBytes: (start, end, done) => engine.approximateBytes(...range(start, end), done),
+    pauseCompactor: (isPaused) => engine.pauseCompactor?.(isPaused),
     compact: (start, end, done) => engine.compact(...range(start, end), done),
     close(done) {
       latest.submit();

@@ -99,6 +99,10 @@ export class CachingEngine implements Engine {
     this.#engine.compact(start, end, done);
   }
 
+  pauseCompactor(isPaused: boolean): void {
+    this.#engine.pauseCompactor?.(isPaused);
+  }
+
   close(done: () => void): void {
     this.#isClosed = true;
     this.#engine.close(done);

@@ -47,10 +47,14 @@ interface Garbage {
 }
 
 export class Compactor implements ReadSampler {
+  /** Whether found garbage must wait. Even a little of it can cause rewrites that would fill a nearly full disk. */
+  isPaused = false;
   readonly #deps: CompactorDeps;
   readonly #deletedRanges: Span[] = [];
   readonly #deletionSamples: Span[] = [];
   readonly #readSamples: Span[] = [];
+  /** The deleted ranges that are together still too small to compact. That threshold bounds their number. */
+  #accumulated: (Garbage & { readonly bytes: number })[] = [];
   /** The garbage that awaits its compaction, the oldest first. */
   readonly #found: Garbage[] = [];
   /** Whether a wait or a compaction has followed the measurement of that garbage. */
@@ -134,17 +138,20 @@ export class Compactor implements ReadSampler {
   async #measureDeletedRanges(): Promise<void> {
     const { database, clock } = this.#deps;
     const foundAt = clock.now();
-    const found: Garbage[] = [];
-    let total = 0;
+    const found: (Garbage & { readonly bytes: number })[] = [];
     for (const span of this.#deletedRanges.splice(0)) {
       if (this.#isStopped) return;
       const bytes = await garbageOfDeleted(database, span);
-      if (bytes > 0) found.push({ span, measure: garbageOfDeleted, foundAt });
-      total += bytes;
+      if (bytes === 0) continue;
+      found.push({ span, measure: garbageOfDeleted, foundAt, bytes });
+      this.#accumulated = this.#accumulated.filter((earlier) => !contains(span, earlier.span));
     }
+    this.#accumulated.push(...found);
+    const total = this.#accumulated.reduce((sum, { bytes }) => sum + bytes, 0);
     const share = deletedShareMin * Number(await database.getProperty("rocksdb.live-sst-files-size"));
     if (total < Math.min(deletedBytesLimits.most, Math.max(deletedBytesLimits.least, share))) return;
-    this.#found.push(...found.slice(0, rangesMax - this.#found.length));
+    this.#areMeasuresStale ||= this.#accumulated.length > found.length;
+    this.#found.push(...this.#accumulated.splice(0).slice(0, rangesMax - this.#found.length));
   }
 
   async #measureSamples(): Promise<void> {
@@ -173,13 +180,13 @@ export class Compactor implements ReadSampler {
       for (const snapshot of older) snapshot.delaysCompaction = true;
       const isStale = this.#areMeasuresStale;
       this.#areMeasuresStale = true;
-      if (older.length > 0) break;
+      if (older.length > 0 || this.isPaused) break;
       this.#found.shift();
       if (isStale && await measure(database, span) === 0) continue;
       log.debug("compacting deleted data");
       await this.compact(span);
       // A file that overlaps no other is moved to the last level as it is, with its tombstones.
-      if (await measure(database, span) > 0) await this.compact(span, "force");
+      if (await measure(database, span) > 0 && !this.isPaused) await this.compact(span, "force");
     }
     this.#areMeasuresStale = this.#found.length > 0;
     return clock.now() - startedAt;

@@ -114,6 +114,10 @@ export class BufferingEngine implements Engine {
     if (!this.#isClosed) this.#whenWritten(() => this.#engine.compact(start, end, done));
   }
 
+  pauseCompactor(isPaused: boolean): void {
+    this.#engine.pauseCompactor?.(isPaused);
+  }
+
   close(done: () => void): void {
     this.#isClosed = true;
     this.#whenWritten(() => this.#engine.close(done));

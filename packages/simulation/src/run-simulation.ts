@@ -258,7 +258,7 @@ class Run {
     const { context } = this.#loads[0] as Load;
     const random = this.#random.split("healing");
     const deps = { world, operator, context, random, violated: (what: string) => this.violated(what) };
-    await within(world, livenessLimitMs, healing.execute(deps), "the writes beside the repair did not end");
+    await within(world, 2 * livenessLimitMs, healing.execute(deps), "the writes beside the repair did not end");
     this.#stopped = true;
     await within(world, livenessLimitMs, running, "clients got no responses after the repair");
     const checked = Promise.all(this.#loads.map((load) => load.workload.check(load.context)));

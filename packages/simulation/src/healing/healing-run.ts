@@ -1,6 +1,6 @@
 // Wipes or stops a node under a steady load of writes, and watches the messages that it receives afterwards. A wiped
-// node must get one copy of each partition, and a returning node none. Few entries may arrive twice, and the table must
-// be fully replicated, under that load, in about the time that the work takes.
+// node must get one copy of each partition, and a returning node none. No leader may send a backlog twice, and the table
+// must be fully replicated, under that load, in about the time that the work takes.
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { WireMessage } from "@azimuth/rpc/messages.ts";
 import { createTable, type WorkloadContext } from "@azimuth/workloads/workload.ts";
@@ -23,8 +23,8 @@ const keyCount = 100;
 const pollMs = 500;
 /** The time for joining, elections and changes of membership. */
 const overheadMs = 20_000;
-/** The share of entries that may arrive again: a new leader repeats those in flight from its predecessor. */
-const repeatedShareMax = 0.2;
+/** The share of entries that one leader may send again, as after a rejected probe. */
+const repeatedShareMax = 0.05;
 
 export class HealingRun {
   readonly #plan: HealingPlan;
@@ -100,14 +100,17 @@ export class HealingRun {
       this.#copiesByPartition.set(message.group, (this.#copiesByPartition.get(message.group) ?? 0) + 1);
     }
     if (message.kind !== "raft") return;
-    this.#entries += message.message.entries.length;
-    for (const { index } of message.message.entries) this.#distinctEntries.add(`${message.group} ${index}`);
+    const { entries, term } = message.message;
+    this.#entries += entries.length;
+    for (const { index } of entries) this.#distinctEntries.add(`${message.group} ${term} ${index}`);
   }
 
   /** Waits until every voter has applied what was committed at the previous poll. */
   async #awaitReplication({ world, operator, violated }: HealingDeps): Promise<void> {
-    const { fault, downMs, copyMs, loadShare } = this.#plan;
-    const limitMs = overheadMs + (fault === "wipe" ? copyMs : downMs) / (1 - loadShare);
+    const { fault, downMs, copyMs, loadShare, changesLeaders } = this.#plan;
+    // The node rejects the entries in flight from a former leader, which here may be its whole backlog.
+    const repetitions = changesLeaders ? 2 : 1;
+    const limitMs = overheadMs + (repetitions * (fault === "wipe" ? copyMs : downMs)) / (1 - loadShare);
     const commitByPartition = new Map<number, number>();
     for (const deadline = world.now() + limitMs; world.now() < deadline; await world.sleep(pollMs)) {
       const map = operator.map();

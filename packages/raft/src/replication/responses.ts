@@ -36,6 +36,8 @@ function handleRejection(core: RaftCore, progress: Progress, message: Message): 
 
 function handleAcknowledgement(core: RaftCore, progress: Progress, message: Message): void {
   if (message.index > core.log.lastIndex) return;
+  // The response to a message of an earlier term (step.ts) has index 0, and says nothing about the replica's log.
+  if (message.index === 0 && progress.next > 1) return;
   const confirmsProbe = progress.state === "probe" && progress.match === message.index;
   if (!progress.maybeAdvance(message.index) && !confirmsProbe) return;
   if (progress.state === "probe") {

@@ -1,6 +1,6 @@
 // Wipes or stops a node under a steady load of writes, and watches the messages that it receives afterwards. A wiped
-// node must get one copy of each partition, and a returning node none. No leader may send a backlog twice, and the table
-// must be fully replicated, under that load, in about the time that the work takes.
+// node must get one copy of each partition, and a returning node none. No leader may send a backlog twice, and the
+// table must be fully replicated, under that load, in about the time that the work takes.
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { WireMessage } from "@azimuth/rpc/messages.ts";
 import { createTable, type WorkloadContext } from "@azimuth/workloads/workload.ts";

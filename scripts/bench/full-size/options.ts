@@ -27,7 +27,7 @@ export const usage = `npm run bench -- --full-size [options]
   --without A,B   omit these steps
   --busy          add rebuild-busy, a rebuild beside one busy program for each core
   --slow-link     add rebuild-slow, a rebuild over a link with 100 ms of delay
-  --sorted        load the keys in the order of their hashes, which saves compactions
+  --sorted        load the keys in the order of their hashes
   --data DIR      keep the data in DIR, and reuse what it has (default: a temporary folder)
   --minutes N     fail a step that takes longer (default: 60)
   --json FILE     write the results after each step

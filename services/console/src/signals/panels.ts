@@ -115,7 +115,7 @@ export const panels = [
   },
   {
     id: "disk-free", group: "Disks", title: "Free space", unit: "bytes", legend,
-    description: "A node keeps a reserve of up to 256 MB.", query: processGauge("azimuth_disk_free_bytes"),
+    description: "A node keeps a reserve that grows with its data.", query: processGauge("azimuth_disk_free_bytes"),
   },
   {
     id: "damage", group: "Disks", title: "Damaged replicas", unit: "count", legend,

@@ -17,6 +17,7 @@ x-internal-routes:
   - GET /metrics/all
   - GET /api/now
   - GET /api/history
+  - GET /api/faults/ended
   - GET /api/signals
   - GET /api/capacity
   - GET /api/nodes

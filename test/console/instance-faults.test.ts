@@ -77,7 +77,7 @@ test("a drill logs the instances that a fault by hand affects", async () => {
   await post("service", { members });
   await post("kill", { target: "az-1" });
   await post("pause", { target: "instance-3" });
-  const log = new FaultLog({ listFaults: faults }, clock, () => {});
+  const log = new FaultLog({ listFaults: faults, listEndedFaults: async () => [] }, clock, () => {});
   log.placements = placeInstances(["us-east-1"], "us-east-1");
   await log.poll();
   assert.deepEqual(log.faults.map(({ processes, instances }) => [processes, instances]),

@@ -53,7 +53,7 @@ async function run({ down, from, to, failsAt = () => false, isStuck = false, end
     service: { endpoint: "http://cluster", region: "us-east-1", credentials: { accessKeyId: "a", secretAccessKey: "b" } },
     inject: async ({ forMs: _for, ...fault }) =>
       ({ hasBegun: true, faults: [{ id: "x", fault, processes: ["node-2"], since: 0, until: null }], problems: [] }),
-    heal: async () => [], listFaults: async () => [], keepRequests: async () => [],
+    heal: async () => [], listFaults: async () => [], listEndedFaults: async () => [], keepRequests: async () => [],
     // The console's clock is an hour ahead.
     async listOutsideFaults() {
       const [zero, hasRestarted] = [clock.wallNow() - clock.now() + 3_600_000, clock.now() >= to];

@@ -101,7 +101,7 @@ function cluster({
       return { hasBegun: true, faults: [{ id: "x", fault, processes, since: clock.wallNow(), until: null }], problems: [] };
     },
     heal: async () => (actions.push(`${clock.now()} heal`), []),
-    listFaults: async () => others,
+    listFaults: async () => others, listEndedFaults: async () => [],
     keepRequests: async () => (asked.push(clock.now()), []),
     async readRequests({ "router-1": after = 0 }) {
       if (isMuteAt(clock.now()) || isGoneAt(clock.now())) return [];

@@ -96,7 +96,7 @@ function createWorld(model: Model, { callMsAt = () => 5, isBusyAt = () => false,
       world.faults.push({ spec, until: clock.now() + (spec.forMs ?? 0) });
       return { hasBegun: true, faults: [], problems: [] };
     },
-    heal: async () => [], listFaults: async () => [], keepRequests: async () => [],
+    heal: async () => [], listFaults: async () => [], listEndedFaults: async () => [], keepRequests: async () => [],
     readRequests: async ({ "router-1": after = 0 }) =>
       [{ router: "router-1", run: "1", detail: "full", now: start + clock.now(), missed: 0, requests: records.slice(after) }],
     openDeployment: async (own) => deploy(world, own),

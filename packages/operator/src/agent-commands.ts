@@ -39,6 +39,16 @@ export interface ActedReport extends AgentReport {
 export interface EndedFault extends Omit<CurrentFault, "until"> {
   /** The end time, in milliseconds since 1970. */
   readonly ended: number;
+  /** The time at which its processes had received their signal. A restart and a corruption have none. */
+  readonly injectedAt?: number;
+  /** Present if something ended the fault, or a part of it, before its time was up. */
+  readonly interruption?: Interruption;
+}
+
+export interface Interruption {
+  readonly at: number;
+  /** "started" means that one of its processes ran again, and "expired" that its lease was not renewed. */
+  readonly cause: "healed" | "replaced" | "started" | "expired";
 }
 
 /** The faults that a heal request ended, and the processes that are running again. */

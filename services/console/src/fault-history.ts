@@ -7,6 +7,7 @@ import type { EndedFault } from "@azimuth/operator/agent-commands.ts";
 import { askAgents } from "@azimuth/operator/ask-agents.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";
 import { listAt, numberAt } from "@azimuth/operator/json-fields.ts";
+import { mergeEnded } from "@azimuth/operator/merge-ended.ts";
 import type { FaultSources } from "@azimuth/operator/send-fault.ts";
 
 export interface FaultChanges {
@@ -66,23 +67,4 @@ export class FaultHistoryReader {
       latest: replies.flatMap((reply) => numberAt(reply, "endedCount") || []).toSorted((a, b) => a - b).join(),
     };
   }
-}
-
-/**
- * Merges the agents' parts of one fault, which have the same id and overlap in time. A fault that gets a new duration
- * has two parts, which may only touch.
- */
-function mergeEnded(parts: readonly EndedFault[]): readonly EndedFault[] {
-  const merged: EndedFault[] = [];
-  for (const part of parts.toSorted((one, other) => one.since - other.since)) {
-    const position = merged.findLastIndex(({ id }) => id === part.id);
-    const known = merged[position];
-    if (known === undefined || known.ended < part.since) {
-      merged.push(part);
-      continue;
-    }
-    const processes = [...new Set([...known.processes, ...part.processes])].toSorted();
-    merged[position] = { ...known, processes, ended: Math.max(known.ended, part.ended) };
-  }
-  return merged;
 }

@@ -3,8 +3,9 @@
 // which is notified when the fault begins and ends (fault-notifier.ts). If a killed process is started by a command,
 // its fault is removed.
 //
-// A fault replaces an active one with the same id (packages/faults, fault-names.ts). Ended faults are remembered
-// for the console's timeline. A fault on an instance of a service is only listed, until it is healed or its time is up.
+// A fault replaces an active one with the same id (packages/faults, fault-names.ts). Ended faults are remembered with
+// their true times, for the console's timeline, traces and verdicts. A fault on an instance of a service is only
+// listed, until it is healed or its time is up.
 import type { DeliveredFault } from "@azimuth/faults/active-faults.ts";
 import type { CurrentFault, Fault, FaultKind } from "@azimuth/faults/fault.ts";
 import { describeFault, isReplicationFault, nameOf } from "@azimuth/faults/fault-names.ts";
@@ -12,7 +13,7 @@ import { rampOf } from "@azimuth/faults/ramp.ts";
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
-import type { EndedFault, ProcessReport, ProcessState } from "@azimuth/operator/agent-commands.ts";
+import type { EndedFault, Interruption, ProcessReport, ProcessState } from "@azimuth/operator/agent-commands.ts";
 import type { FaultRequest } from "./read-fault-request.ts";
 
 export interface FaultManagerDeps {
@@ -36,6 +37,8 @@ interface Injection {
 interface Entry {
   readonly fault: Fault;
   readonly since: number;
+  readonly injectedAt: number;
+  interruption?: Interruption;
   /** The end time on the monotonic clock. */
   readonly endsAt: number | null;
   readonly end: Timer | undefined;
@@ -83,7 +86,7 @@ export class FaultManager {
     const { clock, log, reportOf } = this.#deps;
     const id = nameOf(fault);
     const before = this.#entries.get(id);
-    if (before !== undefined) this.#finish(id, before);
+    if (before !== undefined) this.#finish(id, before, "replaced");
     const injections = new Map(before?.injections);
     for (const name of names) {
       const others = peers && [...new Set([...injections.get(name)?.peers ?? [], ...peers])].toSorted();
@@ -91,11 +94,11 @@ export class FaultManager {
     }
     this.#entries.set(id, {
       fault, injections, processes: [...injections.keys()].toSorted(),
-      since, isOfInstance,
+      since, injectedAt: clock.wallNow(), isOfInstance,
       endsAt: forMs === null ? null : clock.now() + forMs,
       end: forMs === null ? undefined : clock.after(forMs, () => void this.end(id)),
       lease: leaseMs === undefined ? undefined
-        : { ms: leaseMs, expiry: clock.after(leaseMs, () => void this.end(id)) },
+        : { ms: leaseMs, expiry: clock.after(leaseMs, () => void this.end(id, "expired")) },
     });
     log.info("a fault begins", { fault: describeFault(fault), processes: names.join(" "), forMs });
     if (!(fault.kind in stateAfter) && !isOfInstance) await this.#notify(names);
@@ -105,7 +108,7 @@ export class FaultManager {
     for (const [id, { lease }] of this.#entries) {
       if (lease === undefined) continue;
       lease.expiry.cancel();
-      lease.expiry = this.#deps.clock.after(lease.ms, () => void this.end(id));
+      lease.expiry = this.#deps.clock.after(lease.ms, () => void this.end(id, "expired"));
     }
   }
 
@@ -126,9 +129,8 @@ export class FaultManager {
   }
 
   /** Remembers a fault that ends now. A restart or a corruption is never active, and appears only here. */
-  remember({ fault, processes, since }: Pick<EndedFault, "fault" | "processes" | "since">): void {
-    const ended = this.#deps.clock.wallNow();
-    this.#ended.push({ id: nameOf(fault), fault, processes, since, ended });
+  remember(ending: Omit<EndedFault, "id" | "ended">): void {
+    this.#ended.push({ id: nameOf(ending.fault), ...ending, ended: this.#deps.clock.wallNow() });
     this.#endedCount++;
     if (this.#ended.length > endedFaultsMax) this.#ended.shift();
   }
@@ -161,12 +163,14 @@ export class FaultManager {
    */
   async heal(name: string, from: readonly string[] | undefined): Promise<boolean> {
     let hasChanged = false;
-    for (const { fault, injections } of this.#entries.values()) {
+    for (const entry of this.#entries.values()) {
+      const { fault, injections } = entry;
       const injection = injections.get(name);
       if (injection === undefined || fault.kind in stateAfter || isReplicationFault(fault.kind)) continue;
       const isConcerned = from === undefined || injection.peers?.some((peer) => from.includes(peer)) === true;
       if (!isConcerned) continue;
       hasChanged = true;
+      this.#interrupt(entry, "healed");
       const peers = from === undefined ? [] : injection.peers?.filter((peer) => !from.includes(peer)) ?? [];
       if (peers.length === 0) injections.delete(name);
       else injections.set(name, { ...injection, peers });
@@ -183,7 +187,7 @@ export class FaultManager {
   async healReplication(region: string, from: readonly string[] | undefined): Promise<boolean> {
     const ending = [...this.#entries].filter(([, { fault }]) => isReplicationFault(fault.kind) &&
       fault.target === region && (from === undefined || ("from" in fault && from.includes(fault.from ?? ""))));
-    await Promise.all(ending.map(([id]) => this.end(id)));
+    await Promise.all(ending.map(([id]) => this.end(id, "healed")));
     return ending.length > 0;
   }
 
@@ -193,12 +197,12 @@ export class FaultManager {
     this.#forgetEnded();
   }
 
-  /** Ends one fault and undoes its effect. */
-  async end(id: string): Promise<void> {
+  /** Ends one fault and undoes its effect. Without a cause, its time is up. */
+  async end(id: string, cause?: Interruption["cause"]): Promise<void> {
     this.#forgetEnded();
     const entry = this.#entries.get(id);
     if (entry === undefined) return;
-    this.#finish(id, entry);
+    this.#finish(id, entry, cause);
     this.#deps.log.info("a fault ends", { fault: describeFault(entry.fault) });
     if (entry.isOfInstance) return;
     const names = [...entry.injections.keys()];
@@ -208,11 +212,17 @@ export class FaultManager {
     await Promise.all(names.filter((name) => !isHeldDown(name)).map((name) => this.#deps.revive(name)));
   }
 
-  #finish(id: string, entry: Entry): void {
+  #interrupt(entry: Entry, cause: Interruption["cause"]): void {
+    entry.interruption ??= { at: this.#deps.clock.wallNow(), cause };
+  }
+
+  #finish(id: string, entry: Entry, cause?: Interruption["cause"]): void {
+    if (cause !== undefined) this.#interrupt(entry, cause);
     entry.end?.cancel();
     entry.lease?.expiry.cancel();
     this.#entries.delete(id);
-    this.remember(entry);
+    const { fault, processes, since, injectedAt, interruption } = entry;
+    this.remember({ fault, processes, since, injectedAt, ...(interruption && { interruption }) });
   }
 
   async #notify(names: readonly string[]): Promise<void> {
@@ -230,6 +240,7 @@ export class FaultManager {
         const hasFailed = fault.kind === "failed-sync" && now.starts !== starts;
         const isOver = state === undefined ? hasFailed : now.state !== state;
         if (isOver) injections.delete(name);
+        if (state !== undefined && now.state === "running") this.#interrupt(entry, "started");
       }
       if (injections.size === 0) this.#finish(id, entry);
     }

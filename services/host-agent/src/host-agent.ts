@@ -13,7 +13,7 @@
 //                                                    { id } ends one fault
 //                                                    {} ends all, and starts all processes → HealReport
 //   GET  /faults                                     → { faults: CurrentFault[], endedCount }
-//   GET  /faults/ended                               → { faults: EndedFault[] }
+//   GET  /faults/ended                               → { faults: EndedFault[], now }
 //   POST /faults/renew                               renews the faults that have a lease → { faults }, the active ones
 //   POST /faults                                     an AgentRequest → { faults }, with the new fault
 //   POST /reload                                     reads the manifest again → { processes }: starts added processes,
@@ -133,7 +133,7 @@ class Agent implements HostAgent {
       return { status: 200, body: { faults: this.#manager.list(), endedCount: this.#manager.endedCount } };
     }
     if (method === "GET" && path === "/faults/ended") {
-      return { status: 200, body: { faults: this.#manager.listEnded() } };
+      return { status: 200, body: { faults: this.#manager.listEnded(), now: this.#deps.clock.wallNow() } };
     }
     if (method !== "POST") return failure(404, `There is no ${method} ${path} here.`);
     if (path === "/shutdown") {
@@ -282,7 +282,7 @@ class Agent implements HostAgent {
     const { id } = (body ?? {}) as { readonly id?: unknown };
     const faults = this.#manager.list().filter((fault) => id === undefined || fault.id === id);
     const before = new Map(this.list().map((report) => [report.name, report]));
-    await Promise.all(faults.map((fault) => this.#manager.end(fault.id)));
+    await Promise.all(faults.map((fault) => this.#manager.end(fault.id, "healed")));
     if (id === undefined) await Promise.all(this.#supervisor.list().map(({ name }) => this.#revive(name)));
     const processes = this.#changesSince(before, new Set()).filter(({ changed }) => changed);
     return { status: 200, body: { faults, processes } satisfies HealReport };

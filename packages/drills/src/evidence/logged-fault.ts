@@ -1,5 +1,6 @@
 // A fault as a drill's history has it, whether the drill has injected it or has only seen it.
 import type { OutsideFault } from "@azimuth/faults/outside-fault.ts";
+import type { Interruption } from "@azimuth/operator/agent-commands.ts";
 import type { StepFault } from "../spec/drill.ts";
 import type { Replacement } from "./replacement.ts";
 
@@ -13,7 +14,7 @@ export interface LoggedFault {
   readonly instances?: readonly string[];
   /** Present for a step with `replace`. */
   readonly replacements?: readonly Replacement[];
-  /** When the fault had certainly begun, if the drill injected it. */
+  /** When the fault had certainly begun, if Azimuth injected it. */
   readonly injectedAt?: number;
   /** Milliseconds since 1970, by this process's clock. */
   readonly began: number;
@@ -21,6 +22,12 @@ export interface LoggedFault {
   readonly ended: number;
   /** When the fault had certainly ended. */
   readonly until: number;
+  /** Present if something other than the drill ended the fault of a step early, wholly or in part. */
+  readonly interruption?: Interruption;
+  /** Whether the fault was injected by something other than a step, such as a button, a command or a test. */
+  readonly isByHand?: boolean;
+  /** Whether it is a fault by hand in a drill that expects none. */
+  readonly isUnplanned?: boolean;
   /** Whether the drill can have a verdict although the fault affected no request. */
   readonly isOptional?: boolean;
   /** The name of the template's action that the fault comes from. */

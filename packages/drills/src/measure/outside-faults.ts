@@ -118,12 +118,16 @@ export function describeOutsideLimits(
   const unread = lost.map((gap) => `${gap.router} vanished with its unread request log. Calls that were sent to it ` +
     `${period(gap)} are not counted, even if they failed, and no request of that period was checked for findings or ` +
     `guarantees${hasRelays ? ", except while the service's own calls show that it served none" : ""}.`);
-  const forgotten = faults.filter(({ outside }) => outside?.hasRestarted).flatMap((restart) => faults
+  const silence = `For ${durationText(silenceMs)} no successful call was recorded, which may have been an outage.`;
+  return [...unread, ...(silenceMs > nextAttemptMs ? [silence] : []), ...describeForgottenFaults(faults)];
+}
+
+/** Returns a sentence for each process that lost an injected fault when its host agent restarted. */
+export function describeForgottenFaults(faults: readonly LoggedFault[]): readonly string[] {
+  return faults.filter(({ outside }) => outside?.hasRestarted).flatMap((restart) => faults
     .filter((fault) => !fault.outside && fault.began < restart.began && fault.ended > restart.began)
     .flatMap(({ fault, processes }) => processes.filter((name) => restart.processes.includes(name))
       .map((name) => `The fault "${fault}" ended early on ${name}, whose host agent restarted.`)));
-  const silence = `For ${durationText(silenceMs)} no successful call was recorded, which may have been an outage.`;
-  return [...unread, ...(silenceMs > nextAttemptMs ? [silence] : []), ...forgotten];
 }
 
 /** An outside fault, and the recorded calls that were in progress while it lasted. */

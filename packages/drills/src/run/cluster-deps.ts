@@ -18,6 +18,7 @@ import { sleep } from "@azimuth/harness/sleep.ts";
 import { collectUsage } from "../evidence/consumed-capacity.ts";
 import type { RegionAccess, RegionLayout } from "../evidence/region-access.ts";
 import type { AdminDeps, DrillDeps, Injected } from "./drill-deps.ts";
+import { collectEndedFaults, readEndedFaults } from "./ended-faults.ts";
 import { collectArrivals, collectBacklogs } from "./regions/collect-replication.ts";
 
 export interface OutsideDeps {
@@ -44,6 +45,7 @@ interface ClusterApi {
   fault(spec: FaultSpec): Promise<HttpReply>;
   faults(): Promise<HttpReply>;
   heal(): Promise<HttpReply>;
+  readonly listEndedFaults: DrillDeps["listEndedFaults"];
   readonly keepRequests: DrillDeps["keepRequests"];
   readonly readRequests: DrillDeps["readRequests"];
   readonly readUsage: DrillDeps["readUsage"];
@@ -65,6 +67,7 @@ export function adminDepsOfCluster(outside: OutsideDeps, cluster: ReachableClust
     status,
     fault: (spec) => sendFault(faultDeps, faultSources, spec),
     faults: () => listFaults(faultDeps, { ...cluster, timeoutMs: statusTimeoutMs }),
+    listEndedFaults: () => collectEndedFaults(outside, cluster.agents),
     heal: () => endFaults(faultDeps, faultSources),
     keepRequests: (forMs) => keepRequests(fetchJson, recordSources, "full", forMs),
     readRequests: (after, limit) => collectRequests(fetchJson, recordSources, after, limit),
@@ -94,6 +97,7 @@ export function depsOfConsole(outside: OutsideDeps, console: string, service: Se
     status: async () => (await callApi("status")).body as ClusterStatus,
     fault: (spec) => callApi("faults", spec),
     faults: () => callApi("faults"),
+    listEndedFaults: () => readEndedFaults(outside, `${console}/api`, actionTimeoutMs),
     heal: () => callApi("heal", {}),
     keepRequests: async (forMs) => injectedIn(await callApi("record", { forMs })).problems,
     readRequests: async (after) =>
@@ -117,9 +121,9 @@ export function depsOfConsole(outside: OutsideDeps, console: string, service: Se
 }
 
 function depsBy(outside: OutsideDeps, api: ClusterApi): AdminDeps {
-  const { keepRequests, readRequests, readUsage, regions } = api;
+  const { keepRequests, readRequests, readUsage, regions, listEndedFaults } = api;
   return {
-    ...outside, keepRequests, readRequests, readUsage, regions, readStatus: api.status,
+    ...outside, keepRequests, readRequests, readUsage, regions, listEndedFaults, readStatus: api.status,
     async inject(spec) {
       const { faults, problems } = injectedIn(await api.fault(spec));
       const hasBegun = faults.length > 0 || problems.length === 0;

@@ -3,6 +3,7 @@
 import type { ClusterEvent } from "@azimuth/cluster/events/cluster-event.ts";
 import type { CurrentFault, FaultSpec } from "@azimuth/faults/fault.ts";
 import type { OutsideFaults } from "@azimuth/faults/outside-fault.ts";
+import type { EndedFault } from "@azimuth/operator/agent-commands.ts";
 import type { TableOrIndexUsage } from "@azimuth/operator/capacity-report.ts";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import type { RecordedRequests } from "@azimuth/operator/request-record.ts";
@@ -38,6 +39,8 @@ export interface DrillDeps extends ServiceDeps {
   heal(): Promise<readonly string[]>;
   /** Returns all active faults, including those that the drill did not inject. */
   listFaults(): Promise<readonly CurrentFault[]>;
+  /** Returns the host agents' parts of the ended faults, by this process's clock; undefined if none responds. */
+  listEndedFaults(): Promise<readonly EndedFault[] | undefined>;
   /**
    * Returns the faults that Azimuth did not inject, or undefined if the console does not respond. Absent for a cluster
    * on this machine.

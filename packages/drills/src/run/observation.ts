@@ -118,7 +118,8 @@ export class Observation {
     await Promise.all([this.pollFaults(), this.#traffic.read()]);
     const faultsEnded = clock.wallNow();
     const notes = [...this.#notes, ...await this.#deps.heal()];
-    const [service, pending] = await Promise.all([open(), this.#awaitPending(), this.pollFaults()]);
+    const completing = this.pollFaults().then(() => this.#faults.complete());
+    const [service, pending] = await Promise.all([open(), this.#awaitPending(), completing]);
     if (typeof service === "string") return service;
     const deps = { ...this.#deps, service };
     const isExtended = await needsGracePeriod(deps, inferRetries(this.#traffic.requests.filter(isOfApplication)));

@@ -2,6 +2,7 @@
 // their verdicts, the request log and traces. docs/reference/control-api.yaml describes them, and
 // test/cluster/control-api.test.ts compares that file with this server. An observation records the traffic and the
 // faults of a period; its verdict says whether they show a bug.
+import { collectEndedFaults } from "@azimuth/drills/run/ended-faults.ts";
 import { catalogEntries } from "@azimuth/faults/catalog.ts";
 import { collectStatus, type Sources } from "@azimuth/operator/collect-status.ts";
 import { failure, type HttpReply } from "@azimuth/operator/http.ts";
@@ -42,6 +43,11 @@ export function createControlApi(deps: ControlApiDeps, cluster: Sources, actions
     get: {
       "/api/fault-kinds": () => ({ status: 200, body: { kinds: catalogEntries } }),
       "/api/faults": () => listFaults(deps, cluster),
+      "/api/faults/ended": async () => {
+        const faults = await collectEndedFaults(deps, cluster.agents);
+        return faults === undefined ? failure(502, "No host agent responds.")
+          : { status: 200, body: { faults, now: deps.clock.wallNow() } };
+      },
       "/api/snapshots": () => ({ status: 200, body: { snapshots: data.listSnapshots() } }),
     },
     post: {

@@ -11,7 +11,7 @@ import type { Traffic } from "../../evidence/traffic/traffic.ts";
 import { lateEffectMs, outsideNoticeMs } from "../../spec/thresholds.ts";
 
 /**
- * A router serves nothing while the drill keeps it down, nor while it starts again. Only the ends of such a gap can
+ * A router serves nothing while a fault keeps it down, nor while it starts again. Only the ends of such a gap can
  * hide a request: one that it had not reported, and one whose body it did not record yet.
  */
 export function narrowGaps(gaps: readonly Silence[], faults: readonly LoggedFault[]): readonly Silence[] {
@@ -61,7 +61,7 @@ export function describeGaps(gaps: readonly Silence[], faults: readonly LoggedFa
   const byCause = Map.groupBy(gaps, ({ router = "", began, ended }) => {
     const fault = faults.find((each) => endsProcess(each.spec.kind) && each.processes.includes(router) &&
       each.began < ended && each.until > began);
-    return fault && (fault.injectedAt === undefined ? "An injected fault" : "The drill itself");
+    return fault && (fault.isByHand || fault.injectedAt === undefined ? "An injected fault" : "The drill itself");
   });
   return [...byCause].map(([cause, own]) => {
     const routers = [...new Set(own.map(({ router }) => router))].join(" and ");

@@ -1,18 +1,21 @@
 // Keeps the list of the faults that were active during a drill (a fault experiment), and from when to when, for its
 // verdict. The drill adds its own faults. Faults from the console, a command or a test are found by polling the
-// cluster, and so are outside faults, which Azimuth did not inject.
+// cluster, and so are outside faults, which Azimuth did not inject. At the end, the host agents' record corrects the
+// list (correct-faults.ts).
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { CurrentFault } from "@azimuth/faults/fault.ts";
 import { describeFault, withKnownStart, type PolledFault } from "@azimuth/faults/fault-names.ts";
 import { stopsProcesses, type OutsideFault } from "@azimuth/faults/outside-fault.ts";
+import type { EndedFault } from "@azimuth/operator/agent-commands.ts";
 import { affects } from "@azimuth/zonal-service/instances/conditions.ts";
 import type { Placement } from "@azimuth/zonal-service/instances/placement.ts";
 import type { LoggedFault } from "../../evidence/logged-fault.ts";
 import { estimateClockOffset } from "../../evidence/traffic/router-clock.ts";
 import type { DrillDeps } from "../drill-deps.ts";
 import type { LiveFault } from "../service/live-report.ts";
+import { correctOwn, correctPolled, isPartOf, type OwnFault } from "./correct-faults.ts";
 
-type FaultLogDeps = Pick<DrillDeps, "listFaults" | "listOutsideFaults">;
+type FaultLogDeps = Pick<DrillDeps, "listFaults" | "listEndedFaults" | "listOutsideFaults">;
 
 export class FaultLog {
   readonly #deps: FaultLogDeps;
@@ -21,9 +24,10 @@ export class FaultLog {
   readonly #onOther: (message: string) => void;
   readonly #own = new Set<string>();
   readonly #others = new Map<string, LoggedFault>();
-  readonly #added: LoggedFault[] = [];
+  readonly #added: OwnFault[] = [];
   readonly #outsideById = new Map<string, LoggedFault>();
   readonly #began: number;
+  #record: readonly EndedFault[] = [];
   #polledAt: number;
   #polled: readonly PolledFault[] = [];
   /** Whether a poll of the outside faults has failed, so that some may be missing. */
@@ -42,8 +46,14 @@ export class FaultLog {
 
   /** All faults, ordered by their start. */
   get faults(): readonly LoggedFault[] {
-    return [...this.#added, ...this.#others.values(), ...this.#outsideById.values()]
-      .toSorted((one, other) => one.began - other.began);
+    // The loss of a node is the drill's own, but it is not logged as a fault.
+    const isUnlogged = (id: string): boolean => this.#own.has(id) && !this.#added.some(({ ids }) => ids.includes(id));
+    const ofOthers = this.#record.filter((part) =>
+      !isUnlogged(part.id) && !this.#added.some((own) => isPartOf(part, own)));
+    return [
+      ...this.#added.map((own) => correctOwn(own, this.#added, this.#record)),
+      ...correctPolled([...this.#others.values()], ofOthers, this.#began), ...this.#outsideById.values(),
+    ].toSorted((one, other) => one.began - other.began);
   }
 
   /** The faults that someone else has injected, and that were active at the last poll. */
@@ -56,8 +66,15 @@ export class FaultLog {
     this.#own.add(id);
   }
 
-  add(fault: LoggedFault): void {
-    this.#added.push(fault);
+  add(logged: LoggedFault, atAgents: Omit<OwnFault, "logged"> = { ids: [], heldUntil: logged.ended }): void {
+    this.#added.push({ logged, ...atAgents });
+  }
+
+  /** Reads the host agents' record, after the last poll. Returns false if it cannot be read. */
+  async complete(): Promise<boolean> {
+    const record = await this.#deps.listEndedFaults();
+    this.#record = record ?? [];
+    return record !== undefined;
   }
 
   async poll(): Promise<void> {
@@ -99,7 +116,7 @@ export class FaultLog {
       const began = known?.began ?? Math.min(now, Math.max(before, since));
       const instances = this.placements.filter((placement) => affects(spec, placement)).map(({ name }) => name);
       this.#others.set(keyOf(each), {
-        fault: describeFault(spec), spec,
+        fault: describeFault(spec), spec, isByHand: true,
         processes: [...new Set([...known?.processes ?? [], ...processes])].filter((name) => !instances.includes(name)),
         ...(instances.length > 0 && { instances }), began, ended: now, until: Infinity,
       });

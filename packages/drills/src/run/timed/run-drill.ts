@@ -49,6 +49,7 @@ import { ServiceRun } from "../service/service-run.ts";
 import { AlarmWatch } from "./alarm-watch.ts";
 import { ClusterObserver } from "./cluster-observer.ts";
 import { collectHistory, type Sources } from "./collect-history.ts";
+import { isDuring } from "./correct-faults.ts";
 import { FaultLog } from "./fault-log.ts";
 import { randomSeeds, runSteps } from "./run-steps.ts";
 import { TrafficReader } from "./traffic-reader.ts";
@@ -77,6 +78,8 @@ export interface DrillOptions {
   readonly watch?: (event: TimedEvent) => void;
   /** A task that injects faults itself. It runs in the fault phase, which lasts until it has ended. */
   readonly meanwhile?: () => Promise<unknown>;
+  /** Returns whether a fault comes from that task. By default every fault does. */
+  readonly isOfMeanwhile?: (fault: LoggedFault) => boolean;
   /** The progress message for the time of that task. */
   readonly meanwhileMessage?: string;
   /** Whether there is no verdict unless some fault has affected a request. */
@@ -101,6 +104,7 @@ const steadyCheckEveryMs = 500;
 /** The calls are checked at the end of the steady state, and in a long one also at this check. */
 const earlyCallCheck = 10;
 const firstRequestMsMax = 120_000;
+const unreadRecordText = "No host agent responded at the end, so the true duration of the faults is unknown.";
 const itemOperation = /Items?$|^(Query|Scan|GetRecords|SearchVectors)$|Execute/;
 
 export function startDrill(deps: DrillDeps, drill: Drill, options: DrillOptions = {}): RunningDrill {
@@ -215,18 +219,20 @@ class DrillRun {
     const commandResults = why === undefined ? await this.#checkWhileRunning(times) : undefined;
     // A stop cuts those checks short, and they then prove nothing.
     why ??= this.#stopReason;
+    const isStopped = why !== undefined && !hasOwnReason && this.#injectionError === undefined;
     const application = await this.#application?.stop() ?? null;
     const service = await this.#service?.close();
     following.end();
     await Promise.all([followed, this.#faults.poll()]);
+    if (!await this.#faults.complete() && this.#drill.steps.length > 0) why ??= unreadRecordText;
     const capacity = consumedBetween(await usageBefore, await usageAfter);
     const now = clock.wallNow();
     const { traffic } = this.#service ?? this.#drill;
     this.history = await collectHistory(this.#deps, {
       drill: { ...this.#drill, ...(traffic && { traffic: withoutCredentials(traffic) }) },
       service, limitedBy: this.#limitedBy, scope: this.#drill.service === undefined ? "calls" : "users",
-      faults: this.#faults.faults, why, application, seed: this.seed, overloads: this.#machine?.overloads,
-      isStopped: why !== undefined && !hasOwnReason && this.#injectionError === undefined, unanswered: this.#unanswered,
+      faults: this.#markUnplanned(times), why, application, seed: this.seed,
+      isStopped, unanswered: this.#unanswered, overloads: this.#machine?.overloads,
       isOpenEnded: this.#options.meanwhile !== undefined, needsFault: this.#options.needsFault,
       hasLostConsole: this.#faults.hasLostConsole, events: this.events, notes: this.#notes, alarms,
       untestedActions: this.#untestedActions, capacity, ...await this.#auditLoad(load, times.began, why),
@@ -236,6 +242,17 @@ class DrillRun {
       },
     }, { traffic: this.#traffic, commandResults });
     return this.#finish(buildVerdict(this.history));
+  }
+
+  /** Returns the faults. A drill without steps expects faults by hand, and the drill's commands may inject some. */
+  #markUnplanned(times: DrillTimes): readonly LoggedFault[] {
+    const { faults } = this.#faults;
+    const { steps, setup } = this.#drill;
+    const { meanwhile, isOfMeanwhile = () => meanwhile !== undefined || steps.length === 0 } = this.#options;
+    const isOfCommand = ({ began }: LoggedFault): boolean => (setup !== undefined && began < times.began) ||
+      faults.some((step) => step.spec.kind === "command" && isDuring(began, step));
+    return faults.map((fault) =>
+      (fault.isByHand && !isOfMeanwhile(fault) && !isOfCommand(fault) ? { ...fault, isUnplanned: true } : fault));
   }
 
   #finish(verdict: DrillVerdict): DrillVerdict {

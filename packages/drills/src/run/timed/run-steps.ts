@@ -20,6 +20,7 @@ import { commandMsMax, runToEnd } from "../run-commands.ts";
 import type { LiveFault } from "../service/live-report.ts";
 import { replaceInstances, replaceMsMax, untilServing, type ReplaceContext } from "../service/replace-instances.ts";
 import { injectParts, needsPlacing, placeFault, runNodeStep, type ClusterContext } from "./cluster-steps.ts";
+import { faultSlackMs } from "./correct-faults.ts";
 import { resolveTargets, type ResolvedStep } from "./resolve-targets.ts";
 import type { TrafficReader } from "./traffic-reader.ts";
 
@@ -47,8 +48,6 @@ export interface StepContext extends ClusterContext {
   onInjected(): void;
 }
 
-/** A fault's effect may outlast its planned end by this much. */
-const faultSlackMs = 250;
 const lastReadMsMax = 500;
 /** A random seed has at most six digits, so that it is easy to type. */
 export const randomSeeds = 1_000_000;
@@ -123,6 +122,9 @@ async function inject(context: StepContext, given: InstanceFault, step: DrillSte
   if (onCluster === undefined) context.faults.ofService.push(live);
   const { hasBegun, faults, problems } = await injectParts(context.deps, parts);
   const injectedAt = clock.wallNow();
+  // The cluster may know a target by another name.
+  const ids = faults.map(({ id }) => id);
+  for (const id of ids) context.faults.own(id);
   if (!hasBegun) {
     context.abort(problems.join(" "));
     return onService?.end(context.ending);
@@ -134,6 +136,7 @@ async function inject(context: StepContext, given: InstanceFault, step: DrillSte
   context.onInjected();
   const replacements = replacing && await replaceInstances(replacing, { dependency: onInstances?.target, forMs });
   await sleep(clock, forMs - (clock.wallNow() - began), context.ending);
+  const heldUntil = clock.wallNow();
   // The same fault with another duration replaces the first, which ends it and leaves all others active.
   if (onCluster && replacing) await context.deps.inject({ ...onCluster, forMs: 1 });
   await onService?.end(context.ending);
@@ -141,10 +144,12 @@ async function inject(context: StepContext, given: InstanceFault, step: DrillSte
   live.ended = ended;
   // A sync fails at the next write, whenever that comes.
   const until = fault.kind === "failed-sync" && forMs === 0 ? Infinity : ended + faultSlackMs;
+  const isCutShort = context.ending.isOver && heldUntil < began + forMs;
   context.faults.add({
-    fault: description, spec: fault, processes, instances, began, injectedAt, ended, until, isOptional, action,
+    fault: isCutShort ? `${describeStepFault(fault)} for ${durationText(heldUntil - began)}` : description,
+    spec: fault, processes, instances, began, injectedAt, ended, until, isOptional, action,
     ...(replacements && { replacements }),
-  });
+  }, { ids, heldUntil: replacing ? heldUntil : Math.min(heldUntil, began + forMs) });
   await context.observer.noteHealed(names);
   if (replacing && replacements) await untilServing(replacing, replacements);
 }

@@ -297,8 +297,8 @@ export const harmlessMutations: readonly HarmlessMutation[] = [
   },
   {
     file: "packages/raft/src/replication/send.ts",
-    from: "const entries = windowFull ? noEntries : log.entries(progress.next, log.lastIndex + 1, bytesMax);",
-    to: "const entries = windowFull ? noEntries : log.entries(progress.next, log.lastIndex + 2, bytesMax);",
+    from: "return log.entries(progress.next, log.lastIndex + 1, bytesMax);",
+    to: "return log.entries(progress.next, log.lastIndex + 2, bytesMax);",
     reason: "The log has no entry after its last one that could also be sent.",
   },
   {

@@ -54,6 +54,8 @@ class Store implements LogStore {
   #mustRoll: boolean;
   /** Live entries of the oldest segment that are to be moved: group, then indexes in descending order. */
   #toRewrite: { readonly group: number; readonly indexes: number[] }[] = [];
+  /** The dead segments that remain to be deleted, oldest first. The deletion of the first is in progress. */
+  readonly #dead: Segment[] = [];
   readonly #scratch = Buffer.allocUnsafeSlow(scratchBytes);
   #inFlight = false;
   #closed = false;
@@ -181,12 +183,21 @@ class Store implements LogStore {
   #deleteDeadSegments(): void {
     const { segments } = this.#log;
     while (segments.length > 1 && (segments[0] as Segment).live === 0) {
-      const dead = segments.shift() as Segment;
-      dead.file.close();
-      this.#options.files.remove(segmentName(dead.number));
+      this.#dead.push(segments.shift() as Segment);
+      if (this.#dead.length === 1) this.#discardOldest();
       this.#toRewrite = [];
     }
     if (this.#toRewrite.length === 0) this.#planRewrite();
+  }
+
+  /** Each deletion is durable before the next begins, so that a power cut leaves no hole in the log. */
+  #discardOldest(): void {
+    this.#dead[0]?.file.discard((error) => {
+      if (this.#closed) return;
+      this.#dead.shift();
+      if (error === undefined) this.#discardOldest();
+      else this.#options.onFatal(error);
+    });
   }
 
   /** Plans the rewrite of the oldest segment's live entries, when too much of the log is dead. */
@@ -253,6 +264,6 @@ class Store implements LogStore {
 
   #finishClose(): void {
     writeCleanClose(this.#options.files, this.#nextSequence - 1);
-    for (const { file } of this.#log.segments) file.close();
+    for (const { file } of [...this.#dead, ...this.#log.segments]) file.close();
   }
 }

@@ -42,6 +42,7 @@ function faultyFile(file: AppendFile, faults: ActiveFaults, delays: SyncDelays):
     },
     read: (offset, length) => file.read(offset, length),
     close: () => file.close(),
+    discard: (done) => file.discard(done),
   };
 }
 

@@ -22,12 +22,17 @@ export interface AppendFile {
   /** For an encrypted file, returns where its trailing zeros on disk begin; `read` does not show them as zeros. */
   blankFrom?(): number;
   close(): void;
+  /**
+   * Closes and removes the file without blocking the event loop, because a file system may need a second to free its
+   * blocks. `done` runs when the removal is durable, which may be before the call returns.
+   */
+  discard(done: (error: Error | undefined) => void): void;
 }
 
 export interface Files {
   /** Returns the file names, sorted. */
   list(): readonly string[];
-  /** Creates a file and makes its name durable. It must not exist. `preallocateBytes` is a hint. */
+  /** Creates a file, which must not exist. Its name is durable with its first append. `preallocateBytes` is a hint. */
   create(name: string, preallocateBytes: number): AppendFile;
   /** Opens an existing file; `size` is its length. Appends go to the end. */
   open(name: string): AppendFile;

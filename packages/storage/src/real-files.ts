@@ -57,15 +57,14 @@ export function createRealFiles({ directory, onFatal, system = thisSystem }: Rea
       return fatally(() => {
         const flags = fs.constants.O_RDWR | fs.constants.O_CREAT | fs.constants.O_EXCL | durability.appendFlags;
         const descriptor = fs.openSync(pathOf(name), flags, 0o644);
-        durability.syncNewName(pathOf(name));
-        return openAppendFile(fs, durability, { name, descriptor, size: 0, preallocateBytes });
+        return openAppendFile(fs, durability, { directory, name, descriptor, size: 0, preallocateBytes });
       });
     },
     open(name) {
       return fatally(() => {
         const descriptor = fs.openSync(pathOf(name), fs.constants.O_RDWR | durability.appendFlags);
         const size = fs.fstatSync(descriptor).size;
-        return openAppendFile(fs, durability, { name, descriptor, size, preallocateBytes: growthBytes });
+        return openAppendFile(fs, durability, { directory, name, descriptor, size, preallocateBytes: growthBytes });
       });
     },
     truncate(name, size) {
@@ -115,14 +114,16 @@ export function createRealFiles({ directory, onFatal, system = thisSystem }: Rea
 }
 
 interface OpenedFile {
+  readonly directory: string;
   readonly name: string;
   readonly descriptor: number;
   readonly size: number;
   readonly preallocateBytes: number;
 }
 
-function openAppendFile(fs: DiskSystem["fs"], { syncWritten }: Durability, opened: OpenedFile): AppendFile {
-  const { name, descriptor, preallocateBytes } = opened;
+function openAppendFile(fs: DiskSystem["fs"], durability: Durability, opened: OpenedFile): AppendFile {
+  const { syncWritten, syncDirectoryInBackground } = durability;
+  const { directory, name, descriptor, preallocateBytes } = opened;
   let size = opened.size;
   let allocated = size;
   let inFlight: ((error: Error | undefined) => void) | undefined;
@@ -160,7 +161,9 @@ function openAppendFile(fs: DiskSystem["fs"], { syncWritten }: Durability, opene
         buffers.push(zeros.subarray(0, Math.min(preallocateBytes, growthBytes)));
       }
       allocated = Math.max(allocated, offset + byteLength(buffers));
-      writeAll(fs, { descriptor, buffers, offset }, written);
+      const write = (): void => writeAll(fs, { descriptor, buffers, offset }, written);
+      if (offset > 0) write();
+      else syncDirectoryInBackground(directory, (error) => (error === undefined ? write() : finish(error)));
     },
     read(offset, length) {
       assert(!closed, `${name} is closed`);
@@ -178,6 +181,19 @@ function openAppendFile(fs: DiskSystem["fs"], { syncWritten }: Durability, opene
       if (closed) return;
       closed = true;
       if (inFlight === undefined) closeDescriptor();
+    },
+    discard(done) {
+      assert(!closed && inFlight === undefined, `${name} is closed or being written`);
+      // Unlinking an open file is quick, because its blocks are freed when it is closed. The name must go now: in a
+      // single-process cluster, the node's successor could otherwise see it disappear.
+      try {
+        fs.unlinkSync(join(directory, name));
+      } catch (error) {
+        return done(error as Error);
+      }
+      closed = true;
+      syncDirectoryInBackground(directory, (error) =>
+        fs.close(descriptor, (failure) => done(error ?? failure ?? undefined)));
     },
   };
 }

@@ -4,7 +4,7 @@
 // What was synced survives a crash whole. Of an append in flight, each 512-byte sector is written, left as zeros or
 // filled with garbage, and the file may end anywhere within it, or continue with preallocated zeros. When only the
 // process ends, the next one finds the append whole, because the system's cache has it, and a later crash may still
-// tear it. Creating, truncating, removing and atomic writing are durable when they return, as Files guarantees.
+// tear it. Creating, truncating, removing and atomic writing are durable when they return.
 //
 // Every operation is one or two numbered steps (an append has two: submitted and completed); `killAfter` stops the
 // process at a given step, so that a test can crash at each of them in turn.
@@ -228,6 +228,13 @@ class Disk implements SimulatedDisk {
       close() {
         if (!closed) file.openings--;
         closed = true;
+      },
+      discard: (done) => {
+        this.#step(session);
+        assert(!closed && file.inFlight === undefined, `${name} is closed or being written`);
+        closed = true;
+        this.#files.delete(name);
+        done(undefined);
       },
     };
   }

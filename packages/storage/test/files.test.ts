@@ -57,7 +57,7 @@ function checkAfterwards(files: Files, system: OtherSystem): Files {
   };
   return {
     ...files,
-    create: (name, bytes) => checked(afterwards(files.create(name, bytes))),
+    create: (name, bytes) => checked(files.create(name, bytes)),
     open: (name) => checked(files.open(name)),
     truncate: (name, size) => afterwards(files.truncate(name, size)),
     rewrite: (name, offset) => afterwards(files.rewrite(name, offset)),
@@ -70,6 +70,7 @@ test("an append costs one write on Linux, and a sync more where that does not re
     const directory = mkdtempSync(join(tmpdir(), "azimuth-files-"));
     const system = createOtherSystem(platform);
     const file = createRealFiles({ directory, onFatal: unexpected, system }).create("a", 4096);
+    await append(file, "first");
     const before = system.calls.length;
     await append(file, "one", "two");
     const cost = system.calls.slice(before);

@@ -1,20 +1,21 @@
 // Tests the log store on a real directory, for the effects of the operating system and of preallocation that
 // the simulated disk does not have.
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync, statSync, truncateSync } from "node:fs";
+import fs, { mkdtempSync, readdirSync, rmSync, statSync, truncateSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
+import { setTimeout as wait } from "node:timers/promises";
 import { silentLogger } from "@azimuth/foundation/logger.ts";
 import { createLogStore } from "../src/create-log-store.ts";
 import type { GroupWrite, LogStore } from "../src/log-store.ts";
 import { createRealFiles } from "../src/real-files.ts";
 
-function open(directory: string): LogStore {
+function open(directory: string, disk = fs): LogStore {
   const onFatal = (error: Error): never => {
     throw error;
   };
-  const files = createRealFiles({ directory, onFatal });
+  const files = createRealFiles({ directory, onFatal, system: { platform: process.platform, fs: disk } });
   return createLogStore({ files, log: silentLogger, onFatal, segmentBytes: 2_000_000 });
 }
 
@@ -50,6 +51,34 @@ test("a log left without closing is recovered through its preallocated zeros, an
     assert.equal(store.stats().segments, 2);
     const found = store.group(1)?.entries(1, 11, 1e9) ?? [];
     assert.deepEqual(found.map(({ data }) => [data.length, data[0]]), found.map(({ index }) => [300_000, index]));
+  }));
+
+test("segments are begun and deleted without blocking calls, and a deletion waits for the one before", () =>
+  withDirectory(async (directory) => {
+    const disk = { ...fs };
+    const store = open(directory, disk);
+    disk.fsyncSync = disk.ftruncateSync = disk.closeSync = () => assert.fail("the event loop waits for the disk");
+    await append(store, { group: 1, create: { replica: 1 } });
+    for (let index = 1; index <= 4; index++) await append(store, write(index, 2_000_000));
+    await append(store, write(5, 10));
+    const resumptions: (() => void)[] = [];
+    disk.close = ((descriptor, done) => void resumptions.push(() => fs.close(descriptor, done))) as typeof fs.close;
+    await append(store, { group: 1, compact: { index: 4, term: 1 } });
+    while (resumptions.length === 0) await wait(1);
+    await append(store, write(6, 10));
+    assert.deepEqual(readdirSync(directory).map((name) => Number(name.slice(4))), [2, 3, 4, 5]);
+    // A crash at this point leaves dead segments before the live one.
+    await withDirectory(async (copy) => {
+      fs.cpSync(directory, copy, { recursive: true });
+      const recovered = open(copy);
+      assert.deepEqual([recovered.corrupted, recovered.group(1)?.firstIndex(), recovered.group(1)?.lastIndex()], [[], 5, 6]);
+      recovered.close();
+    });
+    disk.close = fs.close;
+    resumptions[0]!();
+    while (readdirSync(directory).length > 1) await wait(1);
+    Object.assign(disk, { ...fs });
+    store.close();
   }));
 
 test("a closed log leaves no preallocated bytes behind", () =>

@@ -87,9 +87,14 @@ export function createOtherSystem(platform: "linux" | "darwin" | "win32"): Other
       done(null);
     });
   };
+  const inBackground = (name: "openSync" | "fsyncSync" | "closeSync") => (...args: unknown[]): void => {
+    const done = args.pop() as (error: null, result: unknown) => void;
+    setImmediate(() => done(null, Reflect.apply(standIn[name]!, undefined, args)));
+  };
+  const background = { open: inBackground("openSync"), fsync: inBackground("fsyncSync"), close: inBackground("closeSync") };
   return {
     platform,
-    fs: { ...fs, ...standIn, writeSync, writev, fdatasync } as typeof fs,
+    fs: { ...fs, ...standIn, ...background, writeSync, writev, fdatasync } as typeof fs,
     calls,
     get openCount() {
       return openedBy.size;

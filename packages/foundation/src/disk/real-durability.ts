@@ -26,6 +26,8 @@ export interface Durability {
   syncNewName(path: string): void;
   /** Returns when the names in a directory are on the disk, as far as the system can do that. */
   syncDirectory(directory: string): void;
+  /** Does the same on another thread. */
+  readonly syncDirectoryInBackground: (directory: string, done: (error: Error | undefined) => void) => void;
 }
 
 export function durabilityOf({ platform, fs: disk }: DiskSystem): Durability {
@@ -40,7 +42,10 @@ export function durabilityOf({ platform, fs: disk }: DiskSystem): Durability {
   const syncWritten = (descriptor: number, done: (error: Error | null) => void): void =>
     disk.fdatasync(descriptor, done);
   if (platform === "win32") {
-    return { appendFlags: 0, syncWritten, syncNewName: (path) => sync(path, "r+"), syncDirectory: () => undefined };
+    return {
+      appendFlags: 0, syncWritten, syncNewName: (path) => sync(path, "r+"), syncDirectory: () => undefined,
+      syncDirectoryInBackground: (_directory, done) => done(undefined),
+    };
   }
   const syncDirectory = (directory: string): void => sync(directory, "r");
   return {
@@ -49,6 +54,10 @@ export function durabilityOf({ platform, fs: disk }: DiskSystem): Durability {
       : { appendFlags: disk.constants.O_DSYNC, syncWritten: undefined }),
     syncNewName: (path) => syncDirectory(dirname(path)),
     syncDirectory,
+    syncDirectoryInBackground: (directory, done) => disk.open(directory, "r", (error, descriptor) => {
+      if (error !== null) return done(error);
+      disk.fsync(descriptor, (failure) => disk.close(descriptor, () => done(failure ?? undefined)));
+    }),
   };
 }
 

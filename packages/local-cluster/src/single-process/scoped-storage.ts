@@ -95,5 +95,10 @@ function fileWithin(scope: ProcessScope, file: AppendFile, checkAlive: () => unk
       unsubscribe();
       file.close();
     },
+    discard(done) {
+      checkAlive();
+      unsubscribe();
+      file.discard((error) => scope.run(() => done(error)));
+    },
   };
 }

@@ -93,6 +93,7 @@ function encryptFile(
     read: (offset, length) => streamAt(key, offset).update(file.read(offset, length)),
     blankFrom: () => file.read(0, file.size).findLastIndex((byte) => byte !== 0) + 1,
     close: () => file.close(),
+    discard: (done) => file.discard(done),
   };
 }
 

@@ -45,6 +45,8 @@ interface Situation {
   readonly applied?: number;
   /** The number of other partitions that have lost their leaders while a replica was being replaced. */
   readonly hanging?: number;
+  /** Whether replicas are balanced, with a second partition on the same nodes. */
+  readonly rebalances?: boolean;
 }
 
 function actionsIn(situation: Situation): readonly Action[] {
@@ -64,7 +66,8 @@ function actionsIn(situation: Situation): readonly Action[] {
   for (let other = 2; other < 2 + (situation.hanging ?? 0); other++) {
     state.partitions.set(other, { ...record, ...underWay, partition: other });
   }
-  const options = { ...defaultAutoadminOptions, replicaImbalanceMin: 0 };
+  if (situation.rebalances) state.partitions.set(2, { ...record, partition: 2 });
+  const options = { ...defaultAutoadminOptions, replicaImbalanceMin: situation.rebalances ? 2 : 0 };
   return plan(viewCluster(state, observe(situation, record), options, now));
 }
 
@@ -123,6 +126,9 @@ const situations: readonly (readonly [string, Situation, readonly object[]])[] =
   ["the leader should move, but prepares a split", { states: { 1: "draining" }, balances: true, preparesSplit: true }, []],
   ["the leader should move, but backfills an index", { states: { 1: "draining" }, balances: true, copiesItems: true }, []],
   ["the leader should move, but sends a snapshot", { states: { 1: "draining" }, balances: true, progress: { state: "snapshot" } }, []],
+  ["a node is empty, and the other of its zone was recently absent",
+    { rebalances: true, health: { 3: { rank: healthRanks.unstable } } }, [start(3, 4, "balance")]],
+  ["a node is empty, but was recently absent", { rebalances: true, health: { 4: { rank: healthRanks.unstable } } }, []],
   ["a replica is missing", { record: { voters: [1, 2] } }, [start(0, 4, "too-few")]],
   ["a replica is missing, and a zone that has one has a spare, too",
     { record: { voters: [1, 2] }, zones: { 4: "a" } }, [start(0, 3, "too-few")]],

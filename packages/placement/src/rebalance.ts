@@ -9,6 +9,8 @@ export interface ZoneLoad<Node, Partition> {
   readonly imbalanceMin: number;
   /** Returns the number of a node's replicas. */
   load(node: Node): number;
+  /** Returns whether a node may receive replicas. By default, all may. */
+  accepts?(node: Node): boolean;
   /** Returns the partitions whose replica can move between these nodes. */
   movable(from: Node, to: Node): readonly Partition[];
   /** Returns the nodes in the order of the ring, from the partition's position. */
@@ -23,7 +25,7 @@ export function nextMove<Node extends { readonly number: number }, Partition>(
   zone: ZoneLoad<Node, Partition>,
 ): { readonly partition: Partition; readonly from: Node; readonly to: Node } | undefined {
   const nodes = zone.nodes.toSorted((left, right) => zone.load(left) - zone.load(right) || left.number - right.number);
-  const [to, from] = [nodes[0], nodes.at(-1)];
+  const [to, from] = [nodes.find((node) => zone.accepts?.(node) ?? true), nodes.at(-1)];
   if (to === undefined || from === undefined) return undefined;
   if (zone.load(from) - zone.load(to) < Math.max(imbalanceMin, zone.imbalanceMin)) return undefined;
   const movable = zone.movable(from, to);

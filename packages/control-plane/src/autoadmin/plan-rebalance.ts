@@ -17,10 +17,10 @@ export function planRebalance(view: ClusterView, ring: Ring<NodeRecord>): readon
   if (replicaImbalanceMin === 0 || awaitsNode(view)) return [];
   const counts = replicaCounts(view.state);
   const load = (node: NodeRecord): number => counts.get(node.number) ?? 0;
-  const healthy = view.liveNodes.filter(({ number }) => view.rankOf(number) === healthRanks.healthy);
-  for (const zone of new Set(healthy.map((node) => node.zone))) {
+  for (const nodes of Map.groupBy(view.liveNodes, ({ zone }) => zone).values()) {
     const move = nextMove({
-      nodes: healthy.filter((node) => node.zone === zone), imbalanceMin: replicaImbalanceMin, load,
+      nodes, imbalanceMin: replicaImbalanceMin, load,
+      accepts: ({ number }) => view.rankOf(number) === healthRanks.healthy,
       movable: (from, to) => movablePartitions(view, from, to),
       walk: ({ tableId, firstToken }) => ring.walk(angleOf(tableId, firstToken)),
     });

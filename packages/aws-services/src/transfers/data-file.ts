@@ -1,8 +1,12 @@
 // Writes one data file of an export as gzipped lines, and computes its checksums for the manifest.
 import { createHash } from "node:crypto";
+import { Readable } from "node:stream";
+import { createGzip } from "node:zlib";
 import type { ObjectStore } from "@azimuth/archive/object-store.ts";
 import type { ExportedFile } from "@azimuth/operations/transfers/export-job.ts";
-import { gzipText } from "./gzip-text.ts";
+
+/** Each chunk costs a trip through the thread pool, and a write. */
+const compressedChunkBytes = 1 << 20;
 
 export interface ExportedLine {
   readonly text: string;
@@ -25,8 +29,11 @@ export async function writeDataFile(
       if (page.length > 0) yield `${page.map((line) => line.text).join("\n")}\n`;
     }
   };
+  const source = Readable.from(text());
+  const compressed = createGzip({ chunkSize: compressedChunkBytes });
+  source.once("error", (error) => compressed.destroy(error));
   const sums = new Checksums();
-  await store.put(key, sums.of(gzipText(text())));
+  await store.put(key, sums.of(source.pipe(compressed) as AsyncIterable<Buffer>));
   return { key, items, bytes, ...sums.result() };
 }
 

@@ -426,7 +426,7 @@ class NodeProcess implements StorageNode {
     return disk && createDiskGuard({
       clock, log, disk, node, nameOf,
       status: (group) => host.status(group),
-      dataBytes: () => [...this.#partitions()].reduce((sum, { statistics }) => sum + statistics.bytes, 0),
+      dataBytes: () => [...this.#partitions()].reduce((sum, { storedBytes }) => sum + storedBytes, 0),
       measured: createReclaimer(engine, this.#partitions),
       broadcast: (freeSpace) => {
         const message = notice(spaceTopic, freeSpace as unknown as Plain);

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createPrometheusMetrics } from "@azimuth/foundation/metrics.ts";
+import { createHealingMetrics } from "../src/metrics/healing-metrics.ts";
 import { createNodeMetrics } from "../src/node-metrics.ts";
 import type { NodeStatus } from "../src/status.ts";
 
@@ -22,4 +23,20 @@ test("a partition that the node no longer has is no longer measured", async () =
     'azimuth_partition_items{partition="1",table="films"} 7',
     'azimuth_partition_bytes{partition="1",table="films"} 8',
   ]);
+});
+
+test("a replica that catches up shows its bytes, then its entries, and then nothing", async () => {
+  const metrics = createPrometheusMetrics({ labels: {}, processMetrics: false });
+  const measure = createHealingMetrics(metrics);
+  const shown = async (healing?: object) => {
+    measure({ groups: [{ group: 1, healing }] } as unknown as NodeStatus);
+    return (await metrics.expose()).split("\n").filter((line) => line.startsWith("azimuth_"));
+  };
+  assert.deepEqual(await shown({ source: "snapshot", copiedBytes: 30, totalBytes: 100, remainingMs: 7000 }), [
+    'azimuth_healing_copied_bytes{group="1"} 30', 'azimuth_healing_expected_bytes{group="1"} 100',
+    'azimuth_healing_remaining_seconds{group="1"} 7',
+  ]);
+  assert.deepEqual(await shown({ source: "log", remainingEntries: 5, remainingMs: null }),
+    ['azimuth_healing_remaining_entries{group="1"} 5']);
+  assert.deepEqual(await shown(), []);
 });

@@ -10,7 +10,7 @@ import type { HistoryEvent } from "@azimuth/history/history.ts";
 import type { Anomaly } from "@azimuth/history/verdict.ts";
 import { Findings, type FindingsSummary } from "./findings.ts";
 import { heal } from "./faults/heal.ts";
-import { HealingRun } from "./healing/healing-run.ts";
+import { HealingRun, type HealingDeps } from "./healing/healing-run.ts";
 import { keySplitScenario, pagingWorkload, withFewKeys } from "./key-splits/key-split-options.ts";
 import { KeySplits } from "./key-splits/key-splits.ts";
 import { encryptionSettings } from "./world/encryption.ts";
@@ -238,33 +238,32 @@ class Run {
 
   /** Runs the load and its checks beside peaks of other requests. */
   async #executePeaks(plan: PeakPlan): Promise<void> {
-    const world = this.#world;
     this.#expectNoFailures();
-    const running = this.#runLoads();
-    const { context } = this.#loads[0] as Load;
-    const random = this.#random.split("peaks");
-    const deps = { world, context, random, violated: (what: string) => this.violated(what) };
-    await within(world, livenessLimitMs, offerPeaks(deps, plan), "the peaks of load did not end");
-    this.#stopped = true;
-    await within(world, livenessLimitMs, running, "clients got no responses after the peaks of load");
-    const checked = Promise.all(this.#loads.map((load) => load.workload.check(load.context)));
-    await within(world, livenessLimitMs, checked, "the final reads got no responses after the peaks of load");
+    await this.#loadBeside("the peaks of load", livenessLimitMs,
+      (deps) => offerPeaks({ ...deps, random: this.#random.split("peaks") }, plan));
   }
 
   /** Runs the load and its checks while a node catches up. */
   async #executeHealing(healing: HealingRun, operator: Operator): Promise<void> {
     const world = this.#world;
-    const running = this.#runLoads();
-    const { context } = this.#loads[0] as Load;
-    const random = this.#random.split("healing");
-    const deps = { world, operator, context, random, violated: (what: string) => this.violated(what) };
-    await within(world, 2 * livenessLimitMs, healing.execute(deps), "the writes beside the repair did not end");
-    this.#stopped = true;
-    await within(world, livenessLimitMs, running, "clients got no responses after the repair");
-    const checked = Promise.all(this.#loads.map((load) => load.workload.check(load.context)));
-    await within(world, livenessLimitMs, checked, "the final reads got no responses after the repair");
+    await this.#loadBeside("the repair", 2 * livenessLimitMs,
+      (deps) => healing.execute({ ...deps, operator, random: this.#random.split("healing") }));
     const missing = await waitForCopies(world, operator, false);
     for (const what of missing.length > 0 ? missing : await checkCopies(world, operator)) this.violated(what);
+  }
+
+  async #loadBeside(
+    activity: string, limitMs: number, run: (deps: Omit<HealingDeps, "operator" | "random">) => Promise<void>,
+  ): Promise<void> {
+    const world = this.#world;
+    const running = this.#runLoads();
+    const { context } = this.#loads[0] as Load;
+    const ended = run({ world, context, violated: (what) => this.violated(what) });
+    await within(world, limitMs, ended, `${activity} did not end`);
+    this.#stopped = true;
+    await within(world, livenessLimitMs, running, `clients got no responses after ${activity}`);
+    const checked = Promise.all(this.#loads.map((load) => load.workload.check(load.context)));
+    await within(world, livenessLimitMs, checked, `the final reads got no responses after ${activity}`);
   }
 
   #runLoads(): Promise<unknown> {

@@ -74,6 +74,7 @@ async function wipeAndWait(run: Run, victim: string): Promise<number> {
   run.notes.push(`copies observed for the ${copies.length} replicas of ${victim}: ${copies.join(", ")}`,
     `${received} snapshots received, ${aborted} aborted`);
   assert.ok(Math.max(...copies) === 1 && received <= copies.length, "a partition was copied more than once");
+  assert.ok(aborted === 0, "a copy was aborted and begun again");
   return healedAt - began;
 }
 

@@ -1,6 +1,6 @@
 // Wipes or stops a node under a steady load of writes, and watches the messages that it receives afterwards. A wiped
 // node must get one copy of each partition, and a returning node none. No leader may send a backlog twice, and the
-// table must be fully replicated, under that load, in about the time that the work takes.
+// table must be fully replicated, under that load, in about the time that the work takes. No write may fail.
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { WireMessage } from "@azimuth/rpc/messages.ts";
 import { createTable, type WorkloadContext } from "@azimuth/workloads/workload.ts";
@@ -69,13 +69,14 @@ export class HealingRun {
     this.#checkMessages(deps, node);
   }
 
-  async #write({ world, random }: HealingDeps): Promise<void> {
-    const requests: Promise<unknown>[] = [];
+  async #write({ world, random, violated }: HealingDeps): Promise<void> {
+    const requests: Promise<{ readonly status: number; readonly body: string }>[] = [];
     for (; this.#isWriting; await world.sleep(this.#plan.entryMs / this.#plan.loadShare)) {
       const Item = { id: { S: String(random.integer(keyCount)) }, n: { N: String(requests.length) } };
       requests.push(world.request(random.pick([...world.routers.keys()]), "PutItem", { TableName, Item }, {}));
     }
-    await Promise.all(requests);
+    const failed = (await Promise.all(requests)).filter(({ status }) => status !== 200);
+    if (failed.length > 0) violated(`${failed.length} of ${requests.length} writes failed: ${failed[0]!.body}`);
   }
 
   /** Returns the costs of a node that works on the table's appends one at a time. */

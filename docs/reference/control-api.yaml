@@ -32,6 +32,7 @@ x-internal-routes:
   - POST /api/experiments/stop
   - GET /api/incident
   - GET /api/incident/debrief
+  - GET /api/incident/debriefs
   - POST /api/incident
   - POST /api/incident/declare
   - POST /api/incident/hint

@@ -105,6 +105,9 @@ test("a visitor changes a value, presses Run and sees the plots", needsBrowser, 
   await page.waitForSelector('#experiment-report h2:text-is("Report")');
   const { runs } = JSON.parse(await download("JSON"));
   assert.ok(runs.length > 0 && runs.length < 100);
+  await page.getByRole("link", { name: "Report 1" }).click();
+  await page.reload();
+  assert.deepEqual(JSON.parse(await download("JSON")).runs, [near, far]);
   assert.deepEqual(readdirSync(folder), []);
   await page.setViewportSize({ width: 390, height: 844 });
   await assertAccessible(page, "an experiment on a phone");

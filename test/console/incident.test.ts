@@ -82,6 +82,17 @@ test("a mystery incident", needsBrowser, async (context) => {
     await page.setViewportSize({ width: 390, height: 800 });
     await assertAccessible(page, "a debrief");
 
+    await page.click('#incident-list :text-is("secret-name, seed 5")');
+    await api("incident", { name: "dead-node" });
+    await page.reload();
+    await page.waitForSelector("#incident-banner");
+    assert.equal(await page.innerText("#incident-debrief h2"), "Debrief: secret-name, seed 5");
+    assert.equal(await page.isVisible("#incident-list"), false);
+    await api("incident/end", {});
+    await page.waitForSelector("#incident-list li:nth-child(2)");
+    await page.goto(`${cluster.console}/#incident/unknown`);
+    await page.getByText("There is no such debrief").waitFor();
+
     await page.click('nav :text-is("Lab")');
     await page.click('header a:text-is("Console")');
     await page.waitForSelector("#to-incident");

@@ -1,5 +1,6 @@
 // The Experiments page: the built-in experiments and the users' own, and for the open one its inputs, its progress and
-// its report. The console runs the experiment, so it continues while the page is closed.
+// its report. The console runs the experiment, so it continues while the page is closed. Each report has a link,
+// #experiments/NAME?report=ID.
 import { byId, element, patch } from "./dom.js";
 import { draftByName, newExperiment, saveDraft } from "./experiment-drafts.js";
 import { deriveInputs, editedText, editText, heading } from "./experiment-editor.js";
@@ -71,9 +72,14 @@ function open(/** @type {Experiment} */ experiment) {
   const { running, reports } = state.view;
   state.open = experiment;
   state.error = "";
-  const latest = [running, ...reports].find((each) => each?.name === experiment.name) ?? experiment;
+  const latest = [...reports, running, linkedReport()].findLast((each) => each?.name === experiment.name) ?? experiment;
   void editText(draftByName.get(experiment.name) ?? latest.text).then(draw);
   scrollTo(0, 0);
+}
+
+function linkedReport() {
+  const { name, parameters } = currentRoute();
+  return state.view.reports.find((each) => each.name === name && String(each.id) === parameters.report);
 }
 
 function drawControls(/** @type {Experiment} */ { name, question, isOwn }) {
@@ -101,9 +107,13 @@ function progressOf(/** @type {View["running"]} */ { name, finished, planned }) 
 
 function drawReport(/** @type {Experiment} */ { name }) {
   const { running, reports } = state.view;
-  const report = reports.find((each) => each.name === (heading.name || name));
+  const named = reports.filter((each) => each.name === (heading.name || name));
+  const isLinked = currentRoute().parameters.report !== undefined;
+  // Another visitor's run with other values does not replace the report of these values.
+  const report = isLinked ? linkedReport() : named.findLast(({ text }) => text === editedText()) ?? named.at(-1);
   if (report === undefined) {
-    const hint = running?.name === name ? "The plots appear here when all runs have finished, or when you press Stop."
+    const hint = isLinked ? "The console no longer has this report."
+      : running?.name === name ? "The plots appear here when all runs have finished, or when you press Stop."
       : "Change a value if you like, and press Run. The plots appear here.";
     return patch(byId("experiment-report"), element("p", { class: "experiment-hint" }, hint));
   }
@@ -116,7 +126,10 @@ function drawReport(/** @type {Experiment} */ { name }) {
       ...Object.entries(downloads).map(([extension, label]) =>
         element("a", { href: `${path}.${extension}`, download: `${report.name}.${extension}` }, label))),
     // Each report gets a new frame, because a change of its address would add to the browser's history.
-    element("iframe", { key: path, src: `${path}.html`, title: "Report of the experiment" }));
+    element("iframe", { key: path, src: `${path}.html`, title: "Report of the experiment" }),
+    element("p", { key: "reports", class: "experiment-reports" }, ...named.toReversed().map((each) => element("a", {
+      href: linkTo("experiments", each.name, { report: each.id }), "aria-current": each === report && "true",
+    }, `Report ${each.id}`))));
 }
 
 /** @param {string} path @param {unknown} body */
@@ -134,6 +147,7 @@ async function send(path, body) {
 /** Runs the open file. One with another name becomes an experiment of its own, and takes the draft with it. */
 async function runOpen() {
   const [{ name }, text] = [state.open, editedText()];
+  location.hash = linkTo("experiments", name);
   await send("experiments", { name, text });
   const started = state.view.running;
   if (state.error !== "" || started === undefined || started.name === name) return;

@@ -2,8 +2,8 @@
 // its state (src/incident), so all visitors share one, and a reload loses nothing.
 import { act } from "./actions.js";
 import { byId, element, patch } from "./dom.js";
-import { debriefParts } from "./incident-debrief.js";
-import { currentRoute } from "./route.js";
+import { showDebriefs } from "./incident-debrief.js";
+import { currentRoute, linkTo } from "./route.js";
 import { showMessage } from "./server.js";
 import { showSignals } from "./signals.js";
 import { clockText, durationText } from "./words.js";
@@ -19,7 +19,8 @@ const chosen = { answer: "", mitigate: "" };
 /** @param {Picture} picture */
 export function drawIncidentBanner({ isMystery }) {
   document.body.classList.toggle("is-mystery", isMystery);
-  byId("incident-banner").hidden = !isMystery || currentRoute().page === "incident";
+  const { page, name } = currentRoute();
+  byId("incident-banner").hidden = !isMystery || (page === "incident" && name === "");
 }
 
 /** @param {Picture} picture */
@@ -30,9 +31,8 @@ export function drawIncident(picture) {
   byId("incident-start").hidden = isMystery;
   byId("incident-start").onsubmit = start;
   byId("incident-begin").disabled = incident.state === "healing";
-  byId("incident-running").hidden = !isMystery;
-  byId("incident-debrief").hidden = !("debrief" in incident);
-  patch(byId("incident-debrief"), ...("debrief" in incident ? debriefParts(incident) : []));
+  byId("incident-running").hidden = !isMystery || currentRoute().name !== "";
+  void showDebriefs(incident);
   if (incident.state !== "running") {
     Object.assign(chosen, { answer: "", mitigate: "" });
     return patch(byId("incident-controls"));
@@ -53,6 +53,7 @@ async function start(event) {
   const text = await file?.arrayBuffer().then(decode, () => null);
   if (text === null) return showMessage(`${file.name} cannot be read, or has changed: choose it again.`);
   const body = { seed: seed === "" ? undefined : Number(seed), document: text };
+  location.hash = linkTo("incident");
   if (await act("incident", body, "Start", "#incident-declare")) byId("incident-start").reset();
 }
 

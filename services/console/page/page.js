@@ -39,7 +39,7 @@ const pages = {
   locate: { open: openLocate, draw: (picture) => void drawLocate(picture) },
   tables: { open: ({ name }) => void openTable(name), draw: ({ tableNames }) => showTables(tableNames) },
   drills: { draw: (picture) => showDrills(picture, state.offer) },
-  incident: { draw: drawIncident },
+  incident: { open: () => scrollTo(0, 0), draw: drawIncident },
   experiments: { open: () => void showExperiments(), draw: () => void showExperiments() },
   access: { draw: () => void showAccess() },
   tour: { draw: drawTour },

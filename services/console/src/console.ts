@@ -60,7 +60,7 @@ import { keepTimeline } from "./history/keep-timeline.ts";
 import { HostWatch } from "./host-watch.ts";
 import { FaultMask } from "./incident/fault-mask.ts";
 import { IncidentManager } from "./incident/incident-manager.ts";
-import { incidentReads, withIncidentActions } from "./incident/incident-routes.ts";
+import { debriefReply, incidentReads, withIncidentActions } from "./incident/incident-routes.ts";
 import { createLabRoute, type LabFiles } from "./lab-route.ts";
 import { EndpointWatch } from "./outside/endpoint-watch.ts";
 import { sendRequest, ServiceAccess } from "./service-access.ts";
@@ -94,6 +94,7 @@ export interface ConsoleConfig extends Sources {
 /** The row limit of the heat map. More rows cannot be told apart on a screen. */
 const heatRowsMax = 64;
 const experimentReports = "/api/experiments/report/";
+const debriefs = "/api/incident/debriefs/";
 
 const contentTypes: Readonly<Record<string, string>> = {
   html: "text/html; charset=utf-8",
@@ -215,6 +216,7 @@ function serveCluster(deps: ConsoleDeps, config: ConsoleConfig, hosts: HostWatch
     if (method !== "GET" && method !== "HEAD") return failure(405, `${method} is not served here.`);
     if (path.startsWith("/api/drills/report/")) return drills.report(path.slice("/api/drills/report/".length));
     if (path.startsWith(experimentReports)) return experiments.report(path.slice(experimentReports.length));
+    if (path.startsWith(debriefs)) return debriefReply(incidents, path.slice(debriefs.length));
     if (lab !== undefined && /^\/lab(\/|$)/.test(path)) return lab.serve(request);
     // Visitors reach the lab from the console's page, so build it now. Scripts and health checks do not ask for HTML.
     if (path === "/" && request.headers["accept"]?.includes("text/html") === true) lab?.prepare();

@@ -5,6 +5,7 @@ import type { Clock } from "@azimuth/foundation/clock.ts";
 import { failure, type HttpReply } from "@azimuth/operator/http.ts";
 import { numberAt, stringAt } from "@azimuth/operator/json-fields.ts";
 import { parseView, type DrillView } from "./drill-view.ts";
+import { Archive, type ArchiveFormat } from "./history/archive.ts";
 import type { HistoryStore } from "./history/history-store.ts";
 
 export interface ListedDrill extends DrillView {
@@ -27,59 +28,52 @@ interface SavedDrill extends Pick<Entry, "view" | "verdict"> {
   readonly report: string | undefined;
 }
 
-const savedPrefix = "drill-";
 const drillsMax = 20;
 export const reportLengthMax = 2_000_000;
 /** The command line reports every second, but not while it computes the verdict. */
 const silenceMsMax = { running: 10_000, checking: 120_000 } as const;
 const ok = { status: 200, body: {} } as const;
+const format: ArchiveFormat<Entry, SavedDrill> = {
+  prefix: "drill-", isOverLimit: ({ length }) => length > drillsMax, idOf: ({ view }) => view.id,
+  encode: ({ view, verdict, report }) => ({ view, verdict, report: report?.() }),
+  decode: ({ view, verdict, report }) =>
+    ({ view, verdict, report: report === undefined ? undefined : () => report, updatedAt: -Infinity, uploaded: "" }),
+};
 
 export class DrillArchive {
   readonly #clock: Pick<Clock, "now">;
-  /** The drills in the order in which they were added. */
-  readonly #entryById = new Map<string, Entry>();
-  readonly #history: HistoryStore | undefined;
+  readonly #archive: Archive<Entry, SavedDrill>;
 
   constructor(clock: Pick<Clock, "now">, history?: HistoryStore) {
     this.#clock = clock;
-    this.#history = history;
-    history?.load<SavedDrill>(savedPrefix, ({ view, verdict, report: html }) => {
-      const report = html === undefined ? undefined : () => html;
-      this.#entryById.set(view.id, { view, verdict, report, updatedAt: -Infinity, uploaded: "" });
-    });
+    this.#archive = new Archive(format, history);
   }
 
   /** The drills, newest first. */
   get drills(): readonly ListedDrill[] {
-    return [...this.#entryById.values()]
+    return this.#archive.entries
       .map((entry) => ({ ...this.#viewOf(entry), hasReport: entry.report !== undefined }))
       .reverse();
   }
 
   reportOf(id: string): string | undefined {
-    return this.#entryById.get(id)?.report?.();
+    return this.#archive.get(id)?.report?.();
   }
 
   verdictOf(id: string): string | undefined {
-    return this.#entryById.get(id)?.verdict;
+    return this.#archive.get(id)?.verdict;
   }
 
   /** Adds a drill, or updates its view. */
   put(view: DrillView): void {
-    const known = this.#entryById.get(view.id);
+    const known = this.#archive.get(view.id);
     if (known === undefined) return this.add(view);
     Object.assign(known, { view, updatedAt: this.#clock.now() });
-    if (view.outcome !== null) this.#save(known);
+    if (view.outcome !== null) this.#archive.save(known);
   }
 
   add(view: DrillView, report?: () => string): void {
-    const entry = { view, updatedAt: this.#clock.now(), report, uploaded: "" };
-    this.#entryById.set(view.id, entry);
-    this.#save(entry);
-    for (const id of [...this.#entryById.keys()].slice(0, -drillsMax)) {
-      this.#entryById.delete(id);
-      this.#history?.remove(savedPrefix + id);
-    }
+    this.#archive.save({ view, updatedAt: this.#clock.now(), report, uploaded: "" });
   }
 
   /** Serves POST /api/drills/progress, whose body is a DrillView. */
@@ -95,7 +89,7 @@ export class DrillArchive {
    * With the file "verdict", the text is JSON.
    */
   takeReportPart(body: unknown): HttpReply {
-    const entry = this.#entryById.get(stringAt(body, "id") ?? "");
+    const entry = this.#archive.get(stringAt(body, "id") ?? "");
     if (entry === undefined || (entry.view.source === "console" && entry.view.outcome !== null)) {
       return failure(404, "No drill of the command line has this id.");
     }
@@ -110,12 +104,8 @@ export class DrillArchive {
     if (whole.length < length) return ok;
     if (stringAt(body, "file") === "verdict") entry.verdict = whole;
     else entry.report = () => whole;
-    this.#save(entry);
+    this.#archive.save(entry);
     return ok;
-  }
-
-  #save({ view, verdict, report }: Entry): void {
-    this.#history?.save(savedPrefix + view.id, (): SavedDrill => ({ view, verdict, report: report?.() }));
   }
 
   #viewOf({ view, updatedAt }: Entry): DrillView {

@@ -70,14 +70,16 @@ function scripted() {
 
 const report = (bytes: number): CommandResult => ({ kind: "report", fileByExtension: new Map([["csv", new Uint8Array(bytes)]]) });
 
-test("one experiment runs at a time, and the latest report of each stays within a size limit", async () => {
+test("one experiment runs at a time, and every report stays within a size limit", async () => {
   const { manager, run } = scripted();
   assert.deepEqual(await run("a", report(1)), ["a1", undefined]);
   assert.deepEqual(await run("a", { kind: "error", error: "No." }), ["a1", "No."]);
   assert.deepEqual(await run("b", report(1)), ["a1,b2", undefined]);
-  assert.deepEqual(await run("a", report(1)), ["b2,a3", undefined]);
-  assert.deepEqual(["3.csv", "1.csv", "3.yaml", "3", ""].map((file) => manager.report(file).status), [200, 404, 404, 404, 404]);
+  assert.deepEqual(await run("a", report(1)), ["a1,b2,a3", undefined]);
+  assert.deepEqual(["3.csv", "1.csv", "3.yaml", "3", ""].map((file) => manager.report(file).status), [200, 200, 404, 404, 404]);
   assert.deepEqual(await run("b", report(33 << 20)), ["b4", undefined]);
+  for (let count = 0; count < 101; count++) await run("a", report(1));
+  assert.deepEqual(["5.csv", "6.csv", "105.csv"].map((file) => manager.report(file).status), [404, 200, 200]);
 });
 
 test("a request needs a name and a text of bounded length", async () => {

@@ -14,6 +14,9 @@ import { createConsole } from "../src/console.ts";
 import { DrillArchive } from "../src/drill-archive.ts";
 import { parseView } from "../src/drill-view.ts";
 import { openHistoryStore } from "../src/history/real-history-store.ts";
+import type { ListedDebrief } from "../src/incident/debrief-archive.ts";
+import type { IncidentRecord } from "../src/incident/incident-record.ts";
+import type { EndedView } from "../src/incident/incident-view.ts";
 
 function setUp(context: TestContext) {
   const folder = mkdtempSync(join(tmpdir(), "azimuth-history-"));
@@ -72,10 +75,31 @@ test("an experiment's report is kept under the name in its file, and replaces no
   for (const text of ["name: failover", "name: ../größe", "\uFEFFname: ../größe\r\nrepeat: 2"]) {
     await first.api("experiments", { name: "failover", text });
   }
-  assert.deepEqual(readdirSync(folder).toSorted(), ["experiment-1.json", "experiment-3.json"]);
+  assert.deepEqual(readdirSync(folder).toSorted(), ["experiment-1.json", "experiment-2.json", "experiment-3.json"]);
   const { api } = start();
   assert.equal(String(await api("experiments/report/1.html")), "name: failover");
   assert.match(String(await api("experiments/report/3.html")), /größe\s+repeat: 2/);
+});
+
+test("each of the last 100 debriefs keeps its link after later incidents and restarts", async (context) => {
+  const { start, folder, warnings } = setUp(context);
+  for (let seed = 1; seed <= 101; seed++) {
+    openHistoryStore(folder, silentLogger).save("incident", (): IncidentRecord => ({
+      id: `incident-${seed}`, name: "own", description: "", seed, places: [], began: 0, ended: 1, isCleanedUp: true,
+      seconds: [], notes: [], faults: [], declarations: [], answers: [], hints: [], actions: [], alerts: [],
+    }));
+    start().stop();
+  }
+  const { api } = start();
+  const { debriefs } = await api("incident/debriefs") as { debriefs: readonly ListedDebrief[] };
+  assert.deepEqual([debriefs.length, debriefs[0]?.id, warnings], [100, "incident-101", []]);
+  assert.equal(readdirSync(folder).filter((file) => file.startsWith("debrief-")).length, 100);
+  assert.match(String(await api("incident/debriefs/incident-2.md")), /^# Debrief: own, seed 2\n/);
+  assert.equal((await api("incident/debriefs/incident-2") as EndedView).debrief.seed, 2);
+  assert.equal(await api("incident/debrief"), await api("incident/debriefs/incident-101.md"));
+  for (const file of ["incident-1", "incident-1.md", "incident-2.html", ""]) {
+    assert.deepEqual(await api(`incident/debriefs/${file}`), { error: "There is no such debrief; the console keeps the last 100." });
+  }
 });
 
 test("a damaged file is logged, and the console starts without it", async (context) => {

@@ -1,7 +1,8 @@
 // Serves the Experiments page. An experiment is a built-in file or a user's own, and runs on a simulated cluster. One
-// runs at a time, for all visitors. The latest report under each name is kept.
+// runs at a time, for all visitors. The latest reports are kept, each under its own id.
 import { failure, type HttpReply } from "@azimuth/operator/http.ts";
 import { stringAt } from "@azimuth/operator/json-fields.ts";
+import { Archive, type ArchiveFormat } from "../history/archive.ts";
 import type { HistoryStore } from "../history/history-store.ts";
 import type { ExperimentProgress } from "./command-protocol.ts";
 
@@ -35,6 +36,7 @@ export interface ExperimentsView {
   readonly running: (ExperimentText & ExperimentProgress) | undefined;
   /** The latest experiment, if it ended without a report. */
   readonly failed: (ExperimentText & { readonly error: string }) | undefined;
+  /** The reports, oldest first. Several can have the same name. */
   readonly reports: readonly (ExperimentText & { readonly id: number })[];
 }
 
@@ -47,7 +49,6 @@ interface SavedReport extends Omit<Report, "fileByExtension"> {
   readonly files: readonly (readonly [extension: string, text: string])[];
 }
 
-const savedPrefix = "experiment-";
 const nameLengthMax = 200;
 const reportsMax = 100;
 const textLengthMax = 16_000;
@@ -63,22 +64,26 @@ const reportHeaders = {
   "content-security-policy": "default-src 'none'; style-src 'unsafe-inline'; img-src data:; frame-ancestors 'self'; " +
     "base-uri 'none'; form-action 'none'",
 };
+const format: ArchiveFormat<Report, SavedReport> = {
+  prefix: "experiment-", idOf: ({ id }) => String(id),
+  isOverLimit: (reports) => reports.length > reportsMax || bytesOf(reports) > keptBytesMax,
+  encode: ({ fileByExtension, ...report }) => ({
+    ...report, files: [...fileByExtension].map(([extension, bytes]) => [extension, Buffer.from(bytes).toString()]),
+  }),
+  decode: ({ files, ...report }) =>
+    ({ ...report, fileByExtension: new Map(files.map(([extension, text]) => [extension, Buffer.from(text)])) }),
+};
 
 export class ExperimentManager {
   readonly #deps: ExperimentDeps | undefined;
   #command: RunningCommand | undefined;
   #running: ExperimentsView["running"];
   #failed: ExperimentsView["failed"];
-  #reports: readonly Report[] = [];
-  readonly #history: HistoryStore | undefined;
+  readonly #reports: Archive<Report, SavedReport>;
 
   constructor(deps: ExperimentDeps | undefined, history?: HistoryStore) {
     this.#deps = deps;
-    this.#history = history;
-    history?.load<SavedReport>(savedPrefix, ({ files, ...report }) => {
-      const fileByExtension = new Map(files.map(([extension, text]) => [extension, Buffer.from(text)]));
-      this.#reports = [...this.#reports, { ...report, fileByExtension }];
-    });
+    this.#reports = new Archive(format, history);
   }
 
   async list(): Promise<HttpReply> {
@@ -96,7 +101,7 @@ export class ExperimentManager {
   }
 
   view(): HttpReply {
-    const reports = this.#reports.map(({ id, name, text }) => ({ id, name, text }));
+    const reports = this.#reports.entries.map(({ id, name, text }) => ({ id, name, text }));
     return { status: 200, body: { running: this.#running, failed: this.#failed, reports } satisfies ExperimentsView };
   }
 
@@ -125,8 +130,8 @@ export class ExperimentManager {
 
   /** `file` is a report's id with an extension, such as "3.csv". */
   report(file: string): HttpReply {
-    const [, id, extension = ""] = /^(\d+)\.(.+)$/.exec(file) ?? [];
-    const body = this.#reports.find((report) => report.id === Number(id))?.fileByExtension.get(extension);
+    const [, id = "", extension = ""] = /^(\d+)\.(.+)$/.exec(file) ?? [];
+    const body = this.#reports.get(id)?.fileByExtension.get(extension);
     if (body === undefined) return failure(404, "There is no such report; the console keeps only the latest ones.");
     return { status: 200, body, contentType: contentTypes[extension], headers: reportHeaders };
   }
@@ -138,16 +143,8 @@ export class ExperimentManager {
       this.#failed = { ...experiment, error: result.error };
       return;
     }
-    const id = (this.#reports.at(-1)?.id ?? 0) + 1;
-    const reports = this.#reports.filter(({ name }) => name !== experiment.name);
-    reports.push({ ...experiment, id, fileByExtension: result.fileByExtension });
-    while (reports.length > reportsMax || (reports.length > 1 && bytesOf(reports) > keptBytesMax)) reports.shift();
-    this.#history?.save(savedPrefix + id, (): SavedReport => ({
-      ...experiment, id,
-      files: [...result.fileByExtension].map(([extension, bytes]) => [extension, Buffer.from(bytes).toString()]),
-    }));
-    for (const old of this.#reports) if (!reports.includes(old)) this.#history?.remove(savedPrefix + old.id);
-    this.#reports = reports;
+    const id = (this.#reports.entries.at(-1)?.id ?? 0) + 1;
+    this.#reports.save({ ...experiment, id, fileByExtension: result.fileByExtension });
   }
 }
 

@@ -6,10 +6,12 @@ import { listAt } from "@azimuth/operator/json-fields.ts";
 import { endFaults, listFaults } from "@azimuth/operator/send-fault.ts";
 import { ControlError } from "../control/control-error.ts";
 import { readMembers } from "../control/read-members.ts";
+import { Archive } from "../history/archive.ts";
+import { debriefFormat, debriefOf, type KeptDebrief, type ListedDebrief } from "./debrief-archive.ts";
 import { forActions, type IncidentCluster, type IncidentDeps } from "./incident-deps.ts";
 import type { IncidentRecord } from "./incident-record.ts";
 import type { IncidentRun } from "./incident-run.ts";
-import { endedView, runningView, type IncidentView } from "./incident-view.ts";
+import { runningView, type EndedView, type IncidentView } from "./incident-view.ts";
 import { placesOf } from "./places.ts";
 import type { IncidentPlan } from "./plan-incident.ts";
 
@@ -20,6 +22,7 @@ const drawnSeeds = 100_000;
 export class IncidentManager {
   readonly #deps: IncidentDeps;
   readonly #cluster: IncidentCluster;
+  readonly #debriefs: Archive<KeptDebrief, KeptDebrief>;
   #run: IncidentRun | undefined;
   #record: IncidentRecord | undefined;
   #isStarting = false;
@@ -28,11 +31,14 @@ export class IncidentManager {
   constructor(deps: IncidentDeps, cluster: IncidentCluster) {
     this.#deps = deps;
     this.#cluster = cluster;
+    this.#debriefs = new Archive(debriefFormat, deps.history);
     deps.history?.load<IncidentRecord & { readonly savedAt: number }>(savedName, ({ savedAt, ...record }) => {
       if (record.ended === null) record.notes.push("The console stopped during the incident, which ended it.");
       record.ended ??= savedAt;
       this.#record = record;
       if (!record.isCleanedUp) this.#finished = this.#finish(record, endFaults(deps, forActions(cluster)));
+      // Version 0.7.0 kept only the record.
+      else if (this.#debriefs.get(record.id) === undefined) this.#debriefs.save(debriefOf(record));
     });
   }
 
@@ -54,7 +60,21 @@ export class IncidentManager {
     const record = this.#record;
     if (record === undefined) return { state: "none" };
     if (record.ended === null) return runningView(record, this.now, this.#cluster.balancer !== undefined);
-    return endedView(record, this.#deps.drills.archive.drills.some(({ id }) => id === record.id));
+    const kept = this.#debriefs.get(record.id) ?? debriefOf(record);
+    return this.#endedView(kept, record.isCleanedUp ? "ended" : "healing");
+  }
+
+  /** The kept debriefs, newest first. */
+  get debriefs(): readonly ListedDebrief[] {
+    return this.#debriefs.entries
+      .map(({ id, began, debrief: { name, seed, grade } }) => ({ id, began, name, seed, grade })).reverse();
+  }
+
+  /** Returns the view of the latest incident or of an earlier one. */
+  viewOf(id: string): IncidentView {
+    if (id === this.#record?.id) return this.view;
+    const kept = this.#debriefs.get(id);
+    return kept === undefined ? { state: "none" } : this.#endedView(kept, "ended");
   }
 
   /** Starts the incident of `{ name?, document?, seed? }`, or throws a ControlError. */
@@ -87,6 +107,11 @@ export class IncidentManager {
 
   save(): void {
     this.#deps.history?.save(savedName, () => ({ ...this.#record, savedAt: this.now }));
+  }
+
+  #endedView(kept: KeptDebrief, state: EndedView["state"]): EndedView {
+    const hasReport = this.#deps.drills.archive.drills.some(({ id }) => id === kept.id);
+    return { ...kept, state, report: hasReport ? kept.id : null };
   }
 
   async #plan(body: unknown): Promise<IncidentPlan> {
@@ -141,5 +166,10 @@ export class IncidentManager {
     record.isCleanedUp = true;
     this.#run = undefined;
     this.save();
+    try {
+      this.#debriefs.save(debriefOf(record));
+    } catch (error) {
+      report(error);
+    }
   }
 }

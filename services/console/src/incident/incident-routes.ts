@@ -1,5 +1,6 @@
-// The routes of mystery incidents. Each responds with an IncidentView, except the download.
-//   GET  /api/incident;  GET /api/incident/debrief  the debrief as Markdown
+// The routes of mystery incidents. Each responds with an IncidentView, except the downloads and the list.
+//   GET  /api/incident;  GET /api/incident/debrief  the latest debrief as Markdown
+//   GET  /api/incident/debriefs  { debriefs: ListedDebrief[] };  GET /api/incident/debriefs/ID, or ID.md as Markdown
 //   POST /api/incident { name?, document?, seed? }  starts one;  POST /api/incident/end  responds when it is healed
 //   POST /api/incident/declare, /api/incident/hint
 //   POST /api/incident/answer, /api/incident/withdraw, /api/incident/mitigate  { name, where: [place] } of a Choice
@@ -10,13 +11,14 @@ import { catchingErrors } from "../control/control-api.ts";
 import { ControlError } from "../control/control-error.ts";
 import { readMembers } from "../control/read-members.ts";
 import type { CauseName } from "./causes.ts";
+import { debriefsMax } from "./debrief-archive.ts";
 import { debriefMarkdown, diagnosisText } from "./debrief.ts";
 import { nextHint } from "./hints.ts";
 import { errorOf } from "./incident-deps.ts";
 import type { IncidentManager } from "./incident-manager.ts";
 import type { Action, Diagnosis } from "./incident-record.ts";
 import type { IncidentRun } from "./incident-run.ts";
-import type { Choice, RunningView } from "./incident-view.ts";
+import type { Choice, EndedView, RunningView } from "./incident-view.ts";
 import type { MitigationName } from "./mitigations.ts";
 
 type Route = (body: unknown) => HttpReply | Promise<HttpReply>;
@@ -33,9 +35,21 @@ export function incidentReads(incidents: IncidentManager): Readonly<Record<strin
     "/api/incident/debrief": () => {
       const { view } = incidents;
       if (!("debrief" in view)) return failure(404, "There is a debrief only after an incident has ended.");
-      return { status: 200, body: debriefMarkdown(view.debrief), contentType: "text/markdown; charset=utf-8" };
+      return markdownReply(view);
     },
+    "/api/incident/debriefs": () => ({ status: 200, body: { debriefs: incidents.debriefs } }),
   };
+}
+
+/** Serves one debrief. `file` is the id of its incident, with ".md" for Markdown. */
+export function debriefReply(incidents: IncidentManager, file: string): HttpReply {
+  const view = incidents.viewOf(file.replace(/\.md$/, ""));
+  if (!("debrief" in view)) return failure(404, `There is no such debrief; the console keeps the last ${debriefsMax}.`);
+  return file.endsWith(".md") ? markdownReply(view) : { status: 200, body: view };
+}
+
+function markdownReply({ debrief }: EndedView): HttpReply {
+  return { status: 200, body: debriefMarkdown(debrief), contentType: "text/markdown; charset=utf-8" };
 }
 
 /** Adds the actions of incidents to the console's others, and lets a running incident observe those. */

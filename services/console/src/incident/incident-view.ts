@@ -2,16 +2,19 @@
 // the fault begins, apart from the hints and from what the clients measure.
 import { pendingMs } from "../signals/alert-rules.ts";
 import { causes } from "./causes.ts";
-import { actionText, buildDebrief, diagnosisText, type Debrief } from "./debrief.ts";
+import type { KeptDebrief } from "./debrief-archive.ts";
+import { actionText, diagnosisText } from "./debrief.ts";
 import type { Action, Diagnosis, IncidentRecord } from "./incident-record.ts";
 import { mitigations, type MitigationName } from "./mitigations.ts";
 import { everywhere, processesAt, type Place } from "./places.ts";
 
-export type IncidentView =
-  | { readonly state: "none" }
-  | RunningView
-  /** `report` is the id of the drill's report, once there is one. */
-  | { readonly state: "healing" | "ended"; readonly debrief: Debrief; readonly report: string | null };
+export type IncidentView = { readonly state: "none" } | RunningView | EndedView;
+
+export interface EndedView extends KeptDebrief {
+  readonly state: "healing" | "ended";
+  /** The id of the drill's report, while the console has one. */
+  readonly report: string | null;
+}
 
 export interface RunningView extends Pick<IncidentRecord, "seed" | "began" | "declarations" | "hints"> {
   readonly state: "running";
@@ -46,11 +49,6 @@ export function runningView(record: IncidentRecord, now: number, hasBalancer: bo
     answers: record.answers.map((answer) => ({ ...answer, text: diagnosisText(answer) })),
     actions: record.actions.map((action) => ({ ...action, text: actionText(action) })),
   };
-}
-
-export function endedView(record: IncidentRecord, hasReport: boolean): IncidentView {
-  const state = record.isCleanedUp ? "ended" : "healing";
-  return { state, debrief: buildDebrief(record), report: hasReport ? record.id : null };
 }
 
 function causeChoices(all: readonly Place[]): readonly Choice[] {

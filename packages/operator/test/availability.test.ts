@@ -86,8 +86,9 @@ test("requests wait for an election, and fail if it stalls", async () => {
 });
 
 test("failures of real requests count although nothing explains them", async () => {
-  const { sentence } = await answer({}, { traffic: { succeeded: 7, failed: 3, error: "ThrottlingException" } });
-  assert.equal(sentence, "Some requests fail: 3 of the last 10 got ThrottlingException.");
+  const traffic = { succeeded: 7, failed: 3, error: "ThrottlingException", hasJustSucceeded: true };
+  const { sentence } = await answer({}, { traffic });
+  assert.equal(sentence, "Some requests fail: 3 of 10 in the last 10 s got ThrottlingException.");
 });
 
 test("a delay of some responses, or a partial batch, is no delay of all responses", async () => {
@@ -154,10 +155,15 @@ test("a node that has returned is cut off only if its absence does not explain i
 });
 
 test("some failed health checks show neither that requests fail nor that they succeed", async () => {
-  const traffic = { succeeded: 20, failed: 0, error: "" };
+  const traffic = { succeeded: 20, failed: 0, error: "", hasJustSucceeded: true };
   assert.equal((await answer({}, { endpoint: { ...endpoint, failed: 1 } })).state, "unknown");
   assert.equal((await answer({}, { endpoint: { ...endpoint, failed: 2 }, traffic })).state, "unknown");
   assert.equal((await answer({}, { endpoint: { ...endpoint, failed: 2 }, traffic: { ...traffic, failed: 1 } })).state, "partial");
+});
+
+test("earlier successes in the window do not hide that the endpoint is dead", async () => {
+  const traffic = { succeeded: 20, failed: 0, error: "", hasJustSucceeded: false };
+  assert.equal((await answer({}, { endpoint: { ...endpoint, silence: "ECONNREFUSED" }, traffic })).state, "unavailable");
 });
 
 test("a failure of all writes does not hide that consistent reads fail too", async () => {

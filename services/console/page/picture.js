@@ -20,8 +20,8 @@ import { summaryOf, summaryOfIncident, summaryOfRegions, withAvailability, withU
 const noAccent = "var(--zone-none)";
 /** How long a process counts as starting. Replaying a long log takes a while. */
 const startMsMax = 60_000;
-/** The summary counts the failures of users in this time. */
-const usersRecentMs = 6_000;
+/** The summary counts the failures of users in this time, as it does those of DynamoDB requests. */
+const usersRecentMs = 10_000;
 const caughtUpShownMs = 15_000;
 const controlName = "control plane";
 

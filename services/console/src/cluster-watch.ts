@@ -27,7 +27,7 @@ import type { EndpointWatch } from "./outside/endpoint-watch.ts";
 import { PartitionWatch } from "./outside/partition-watch.ts";
 import { ServiceFaults, ServiceWatch, type ServiceNow } from "./service-watch.ts";
 import { StalledPartitions } from "./health/stalled-partitions.ts";
-import { secondsKept, TrafficLine, type TrafficSecond } from "./traffic-line.ts";
+import { secondsKept, TrafficLine, type AttemptCounts, type TrafficSecond } from "./traffic-line.ts";
 
 export interface ClusterNow {
   readonly status: ClusterStatus;
@@ -85,6 +85,8 @@ export interface WatchDeps {
   readonly runner: () => Runner | undefined;
   /** Returns the active faults that a mystery incident hides. They must not be taken for outside faults. */
   readonly hiddenFaults?: () => readonly CurrentFault[];
+  /** Returns the recent attempts of a running incident's clients, which its page shows beside the header. */
+  readonly incidentAttempts?: () => AttemptCounts | undefined;
   readonly hosts: Pick<HostWatch, "faults" | "log" | "hasSeparateHosts">;
   /** Absent if the routers have no load balancer. */
   readonly endpoint: Pick<EndpointWatch, "health"> | undefined;
@@ -239,8 +241,9 @@ export class ClusterWatch {
   }
 
   #withAvailability(status: ClusterStatus, faults: readonly CurrentFault[]): ClusterStatus {
-    const { clock, endpoint } = this.#deps;
-    const [traffic, stalled] = [this.traffic.recent(clock.wallNow()), this.#stalled.observe(status)];
+    const { clock, endpoint, incidentAttempts } = this.#deps;
+    const traffic = this.traffic.recent(clock.wallNow(), incidentAttempts?.());
+    const stalled = this.#stalled.observe(status);
     const availability = assessAvailability({ status, faults, traffic, stalled, endpoint: endpoint?.health });
     return { ...status, availability };
   }

@@ -61,6 +61,7 @@ import { HostWatch } from "./host-watch.ts";
 import { FaultMask } from "./incident/fault-mask.ts";
 import { IncidentManager } from "./incident/incident-manager.ts";
 import { debriefReply, incidentReads, withIncidentActions } from "./incident/incident-routes.ts";
+import { recentAttempts } from "./incident/incident-view.ts";
 import { createLabRoute, type LabFiles } from "./lab-route.ts";
 import { EndpointWatch } from "./outside/endpoint-watch.ts";
 import { sendRequest, ServiceAccess } from "./service-access.ts";
@@ -136,6 +137,7 @@ function serveCluster(deps: ConsoleDeps, config: ConsoleConfig, hosts: HostWatch
 
   const watch: ClusterWatch = watchCluster({
     ...deps, drill: () => drills.view, runner: () => drills.orders.runner, hiddenFaults: () => mask.active,
+    incidentAttempts: () => incidents.running && recentAttempts(incidents.running.record, incidents.now),
     status: () => status().then((current) => (tour.sweep(current), current)),
   }, config, hosts);
   const signals = new SignalWatch({ ...deps, status, hosts, endpoint: () => watch.endpointHealth }, config);
@@ -155,7 +157,7 @@ function serveCluster(deps: ConsoleDeps, config: ConsoleConfig, hosts: HostWatch
   const nodeSources = (): NodeSources =>
     ({ nodes: config.nodes, healthTimeoutMs: config.timeoutMs, timeoutMs: actionTimeoutMs });
   const experiments = new ExperimentManager(deps.experiments, deps.history);
-  const incidents = new IncidentManager({
+  const incidents: IncidentManager = new IncidentManager({
     ...deps, status, access, drills, mask, log: deps.background?.log, signals,
     onUnanswered: (call) => watch.traffic.takeUnanswered(call),
   }, config);

@@ -10,7 +10,7 @@ import { estimateClockOffset } from "@azimuth/drills/evidence/traffic/router-clo
 import { isFailure } from "@azimuth/drills/evidence/traffic/calls.ts";
 import type { UnansweredCall } from "@azimuth/runs/loads/service-client.ts";
 import { percentileOf } from "@azimuth/runs/measures/percentile.ts";
-import type { RecentTraffic } from "@azimuth/operator/availability/assess-availability.ts";
+import { recentSeconds, type RecentTraffic } from "@azimuth/operator/availability/assess-availability.ts";
 import { ownAgents, type BriefRequests, type RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { TimeBucket } from "@azimuth/runs/report/timeline.ts";
 
@@ -34,8 +34,10 @@ export interface SavedTraffic {
   readonly after: Readonly<Record<string, number>>;
 }
 
-/** The number of seconds, with the current one, from which the header tells whether requests fail. */
-const recentSeconds = 3;
+export type AttemptCounts = Pick<RecentTraffic, "succeeded" | "failed">;
+
+/** The number of seconds, with the current one, in which a success shows that requests succeed now. */
+const latestSeconds = 3;
 const secondMs = 1_000;
 export const secondsShown = 180;
 export const secondsKept = 3_600;
@@ -131,16 +133,19 @@ export class TrafficLine {
     if (!this.#failedAtByInvocation.has(call.invocation)) this.#unansweredByInvocation.set(call.invocation, call);
   }
 
-  recent(now: number): RecentTraffic {
-    const recent = { succeeded: 0, failed: 0 };
+  /** Prefers the counts of the `clients` themselves if they have failures, some of which may have reached no router. */
+  recent(now: number, clients?: AttemptCounts): RecentTraffic {
+    const recent = { succeeded: 0, failed: 0, hasJustSucceeded: false };
     const names = new Set<string>();
     for (let age = 0; age < recentSeconds; age++) {
       const { answered = 0, errors = 0, errorNames = [] } = this.#seconds.get(Math.floor(now / secondMs) - age) ?? {};
       recent.succeeded += answered;
       recent.failed += errors;
+      recent.hasJustSucceeded ||= age < latestSeconds && answered > 0;
       for (const name of errorNames) names.add(name);
     }
-    return { ...recent, error: [...names].toSorted().join(" or ") };
+    const { succeeded, failed } = clients !== undefined && clients.failed > 0 ? clients : recent;
+    return { ...recent, succeeded, failed, error: [...names].toSorted().join(" or ") || "an error or no response" };
   }
 
   save(): SavedTraffic {

@@ -3,6 +3,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import { consoleAgent } from "@azimuth/operator/request-record.ts";
+import type { IncidentRecord } from "../src/incident/incident-record.ts";
+import { recentAttempts } from "../src/incident/incident-view.ts";
 import { secondsShown, TrafficLine } from "../src/traffic-line.ts";
 
 function request(number: number, ended: number, more: Partial<RequestRecord> = {}): RequestRecord {
@@ -86,14 +88,34 @@ test("an attempt whose retry another router has served is not a failed call, in 
   assert.deepEqual(line.sum(9_000, 9_000), { answered: 1, failed: 0, retries: 1, longestMs: 10 });
 });
 
+test("failures in bursts count without a gap, and the header has the same counts as the panel of an incident", () => {
+  const line = new TrafficLine();
+  const record = { seconds: [] } as unknown as IncidentRecord;
+  let shown = "";
+  for (let second = 0; second < 30; second++) {
+    const [from, failed] = [second * 1_000, Number([2, 8, 17].includes(second))];
+    line.take(records("a", from, request(second + 1, from, failed ? { status: 400, error: "ThrottlingException" } : {})), from);
+    record.seconds.push({ from, attempts: 1, failed, totalMs: 10 });
+    for (const now of [from, from + 999]) {
+      const [header, panel] = [line.recent(now), recentAttempts(record, now)];
+      assert.deepEqual([header.succeeded, header.failed], [panel.succeeded, panel.failed]);
+    }
+    shown += line.recent(from).failed;
+  }
+  assert.equal(shown, "001111112222111112111111111000");
+  assert.deepEqual(line.recent(29_000, { succeeded: 10, failed: 2 }),
+    { succeeded: 10, failed: 2, hasJustSucceeded: true, error: "an error or no response" });
+  assert.deepEqual([line.recent(32_000).succeeded, line.recent(32_000).hasJustSucceeded], [7, false]);
+});
+
 test("the recent failures are named by all of their errors, and a load's recorded call is not counted again", () => {
   const line = new TrafficLine();
   const failures = [
-    request(1, 1_000, { status: 500, error: "InternalServerError" }),
+    request(1, -5_000, { status: 500, error: "InternalServerError" }),
     request(2, 4_000, { status: 400, error: "ThrottlingException" }), request(3, 5_000, { status: 0 }),
   ];
   line.take(records("a", 5_000, ...failures), 5_000);
-  assert.deepEqual(line.recent(5_000), { succeeded: 0, failed: 2, error: "ThrottlingException or no response" });
+  assert.deepEqual(line.recent(5_000), { succeeded: 0, failed: 2, hasJustSucceeded: false, error: "ThrottlingException or no response" });
   for (const number of [3, 4]) line.takeUnanswered({ ...request(number, 5_000), attempts: [] });
   line.take(records("a", 20_000), 20_000);
   assert.equal(line.sum(5_000, 5_000).failed, 2);

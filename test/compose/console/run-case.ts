@@ -4,6 +4,7 @@ import { setTimeout as wait } from "node:timers/promises";
 import type { ClusterHistory, ClusterNow } from "@azimuth/console/cluster-watch.ts";
 import { pictureOf } from "@azimuth/console/page/picture.js";
 import type { DrillVerdict } from "@azimuth/drills/judge/drill-verdict.ts";
+import { recentSeconds } from "@azimuth/operator/availability/assess-availability.ts";
 import { until } from "../../wait.ts";
 import type { Case, Controls } from "./cases.ts";
 import type { Witness } from "./sdk-client.ts";
@@ -14,6 +15,8 @@ export interface CaseResult {
 }
 
 const headerLimitMs = 10_000;
+/** The header counts a failed request for its whole window, and a router can take 5 s to fail one. */
+const recoveryLimitMs = recentSeconds * 1_000 + 7_000;
 const outageToleranceMs = 2_000;
 const steadyMs = 3_500;
 const startsMax = 5;
@@ -32,7 +35,7 @@ export async function runCase(controls: Controls, fault: Case, startWitness: () 
   await untilShown(controls, "the client succeeds", () => witness.successes(endedAt, Infinity) !== "none");
   const recoveredAt = Date.now();
   await untilShown(controls, "the header has recovered", ({ status }) => status.availability?.state === "available");
-  if (Date.now() - recoveredAt > headerLimitMs) differences.push(`the header recovered ${Date.now() - recoveredAt} ms late`);
+  if (Date.now() - recoveredAt > recoveryLimitMs) differences.push(`the header recovered ${Date.now() - recoveredAt} ms late`);
   await api("drills/check", {}).catch(() => differences.push("the drill had ended by itself"));
   const { verdict } = await api<{ verdict: DrillVerdict }>("drills/verdict", {});
   witness.stop();
@@ -61,14 +64,19 @@ export function untilGreen(controls: Controls): Promise<void> {
   return untilShown(controls, "the header is green", (now) => pictureOf(now).summary.severity === "good");
 }
 
-/** Polls as the page does, and judges the header that it shows at the limit. */
+/** Polls as the page does, and judges the header that it shows at the limit. One that counts failures has the later limit. */
 async function compareHeader({ api }: Controls, fault: Case, witness: Witness) {
-  const limit = Date.now() + headerLimitMs;
+  const began = Date.now();
+  let limit = began;
   let shown = await api<ClusterNow>("now");
-  while (Date.now() < limit) {
-    await wait(pollMs);
-    const next = await api<ClusterNow>("now");
-    if (Date.now() <= limit) shown = next;
+  for (const limitMs of [headerLimitMs, recoveryLimitMs]) {
+    limit = began + limitMs;
+    while (Date.now() < limit) {
+      await wait(pollMs);
+      const next = await api<ClusterNow>("now");
+      if (Date.now() <= limit) shown = next;
+    }
+    if (!shown.status.availability?.sentence.includes(`in the last ${recentSeconds} s`)) break;
   }
   const { text, severity } = pictureOf(shown).summary;
   const successes = witness.successes(limit - 4_000, limit - 2_000);

@@ -28,12 +28,20 @@ export interface EndpointHealth {
   readonly failed: number;
 }
 
-/** The applications' requests of the last seconds. Each attempt counts. */
+/**
+ * The number of seconds, with the current one, in which requests count. Clients that back off fail in bursts, so with a
+ * shorter window the answer would change between the bursts.
+ */
+export const recentSeconds = 10;
+
+/** The applications' requests of the last `recentSeconds`. Each attempt counts. */
 export interface RecentTraffic {
   readonly succeeded: number;
   readonly failed: number;
   /** The names of their errors, joined with "or". */
   readonly error: string;
+  /** Whether one has succeeded at the end of the window. Earlier successes must not hide a new outage. */
+  readonly hasJustSucceeded: boolean;
 }
 
 const worstFirst = ["unavailable", "partial", "delayed", "unknown"] as const;
@@ -49,7 +57,7 @@ export function assessAvailability(evidence: AvailabilityEvidence): Availability
   const isExplained = worst?.state === "unavailable" || worst?.state === "partial";
   const impairment = isExplained ? worst : trafficImpairment(traffic) ?? worst;
   // The routers have no record of a request that failed at the endpoint.
-  const isShownByTraffic = (traffic?.succeeded ?? 0) > 0 && (endpoint?.failed ?? 0) === 0;
+  const isShownByTraffic = traffic?.hasJustSucceeded === true && (endpoint?.failed ?? 0) === 0;
   if (impairment === undefined || (impairment.state === "unknown" && isShownByTraffic)) {
     return { state: "available", sentence: "Requests succeed." };
   }
@@ -123,7 +131,7 @@ function endpointImpairments(health: EndpointHealth, traffic: RecentTraffic | un
   const { silence, checks, failed } = health;
   if (silence !== undefined) {
     // Other clients may have another route to the endpoint than the console.
-    return [failing({ isTotal: (traffic?.succeeded ?? 0) === 0 }, `the endpoint does not respond (${silence})`)];
+    return [failing({ isTotal: traffic?.hasJustSucceeded !== true }, `the endpoint does not respond (${silence})`)];
   }
   if (checks === 0) return [unknown("the endpoint has not been checked yet")];
   const cause = `${failed} of the last ${checks} health checks of the endpoint failed`;
@@ -135,5 +143,5 @@ function trafficImpairment(traffic: RecentTraffic | undefined): Impairment | und
   if (traffic === undefined || traffic.failed === 0) return undefined;
   const { succeeded, failed, error } = traffic;
   const isTotal = succeeded === 0 && failed >= totalFailuresMin;
-  return failing({ isTotal }, `${failed} of the last ${failed + succeeded} got ${error}`);
+  return failing({ isTotal }, `${failed} of ${failed + succeeded} in the last ${recentSeconds} s got ${error}`);
 }

@@ -1,6 +1,8 @@
 // A mystery incident as its participants see it. Until its end, the view is the same for every file, before and after
 // the fault begins, apart from the hints and from what the clients measure.
+import { recentSeconds } from "@azimuth/operator/availability/assess-availability.ts";
 import { pendingMs } from "../signals/alert-rules.ts";
+import type { AttemptCounts } from "../traffic-line.ts";
 import { causes } from "./causes.ts";
 import type { KeptDebrief } from "./debrief-archive.ts";
 import { actionText, diagnosisText } from "./debrief.ts";
@@ -36,7 +38,6 @@ export interface Choice {
   readonly places: readonly string[];
 }
 
-const recentMs = 10_000;
 const placeCountByScope = { table: 0, processes: 1, nodes: 1, routers: 1, link: 2 } as const;
 
 export function runningView(record: IncidentRecord, now: number, hasBalancer: boolean): RunningView {
@@ -65,12 +66,19 @@ function mitigationChoice(name: MitigationName, all: readonly Place[]): Choice {
   return { name, label: mitigations[name].label, placeCount: Math.min(1, kinds.length), places };
 }
 
-function clientsText({ seconds }: IncidentRecord, now: number): string {
-  if (seconds.length === 0) return "The clients are starting.";
-  const recent = seconds.filter(({ from }) => from >= now - recentMs);
+function clientsText(record: IncidentRecord, now: number): string {
+  if (record.seconds.length === 0) return "The clients are starting.";
+  const { succeeded, failed, totalMs } = recentAttempts(record, now);
+  const attempts = succeeded + failed;
+  const period = `In the last ${recentSeconds} s`;
+  if (attempts === 0) return `${period}, no new attempt of a client has ended.`;
+  return `${period}, ${failed} of the clients' ${attempts} attempts failed, and the mean latency was ` +
+    `${Math.round(totalMs / attempts)} ms.`;
+}
+
+/** Sums the clients' attempts, for the header and for the incident's panel. */
+export function recentAttempts({ seconds }: IncidentRecord, now: number): AttemptCounts & { readonly totalMs: number } {
+  const recent = seconds.filter(({ from }) => from > now - recentSeconds * 1_000);
   const sum = (field: "attempts" | "failed" | "totalMs") => recent.reduce((total, each) => total + each[field], 0);
-  const period = `In the last ${recentMs / 1_000} s`;
-  if (recent.length === 0) return `${period}, no new attempt of a client has ended.`;
-  return `${period}, ${sum("failed")} of the clients' ${sum("attempts")} attempts failed, and the mean latency was ` +
-    `${Math.round(sum("totalMs") / sum("attempts"))} ms.`;
+  return { succeeded: sum("attempts") - sum("failed"), failed: sum("failed"), totalMs: sum("totalMs") };
 }

@@ -18,6 +18,8 @@ x-internal-routes:
   - GET /api/now
   - GET /api/history
   - GET /api/faults/ended
+  - POST /api/claim
+  - POST /api/claim/faults
   - GET /api/signals
   - GET /api/capacity
   - GET /api/nodes
@@ -271,8 +273,9 @@ paths:
       tags: [Data]
       summary: End all faults, and empty or drop all tables
       description: >-
-        Stops a running drill, ends all faults, starts every process that is down, and waits until the cluster serves
-        requests. Then it empties or drops the tables, and restores those of `--tables` with their initial items.
+        Stops the console's drill or tour, ends all faults, starts every process that is down, and waits until the
+        cluster serves requests.
+        Then it empties or drops the tables, and restores those of `--tables` with their initial items.
         Snapshots and open observations remain.
       requestBody:
         content:

@@ -4,9 +4,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DynamoDB } from "@aws-sdk/client-dynamodb";
 import { startCluster } from "@azimuth/cli/start-cluster.ts";
-import type { Clock } from "@azimuth/foundation/clock.ts";
+import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
-import { createSeededRandom } from "@azimuth/foundation/random.ts";
+import { createRealRandom } from "@azimuth/foundation/real-random.ts";
 import { fetchJsonOf } from "@azimuth/local-cluster/local-agent.ts";
 import { readLocalCluster } from "@azimuth/local-cluster/local-files.ts";
 import type { FaultsReply } from "@azimuth/operator/send-fault.ts";
@@ -17,8 +17,14 @@ import { eventually, hangMs } from "../wait.ts";
 function openConsole(directory: string) {
   const real = createRealClock();
   const longTimers = new Set<() => void>();
+  const periodic: Timer[] = [];
   const clock: Clock = {
     ...real,
+    every(ms, callback) {
+      const timer = real.every(ms, callback);
+      periodic.push(timer);
+      return timer;
+    },
     after(ms, callback) {
       if (ms !== abandonedAfterMs.unseen) return real.after(ms, callback);
       longTimers.add(callback);
@@ -26,7 +32,7 @@ function openConsole(directory: string) {
     },
   };
   const handler = createConsole({
-    clock, random: createSeededRandom("tour"), fetchJson: fetchJsonOf(directory),
+    clock, random: createRealRandom(), fetchJson: fetchJsonOf(directory),
     builtInDrills: () => [], pageFile: () => undefined, metrics: async () => "",
   }, { ...readLocalCluster(directory)!, timeoutMs: hangMs, actionTimeoutMs: hangMs });
   const send = async (path: string, body?: object) =>
@@ -37,6 +43,7 @@ function openConsole(directory: string) {
     send, settled,
     step: (step: number) => send("tour/step", { step }).then(settled),
     faults: async () => ((await send("faults")).body as FaultsReply).faults,
+    stopRenewals: () => periodic.forEach((timer) => timer.cancel()),
     abandon: () => [...longTimers].forEach((fire) => fire()),
   };
 }
@@ -62,7 +69,9 @@ test("a tour", async (context) => {
   });
 
   await context.test("whose console has ended is cleaned up by the next console", async () => {
-    await openConsole(cluster.directory).step(0);
+    const first = openConsole(cluster.directory);
+    await first.step(0);
+    first.stopRenewals();
     assert.deepEqual(await tables(), ["AzimuthTour"]);
     const next = openConsole(cluster.directory);
     await eventually(() => next.send("now").then(async () => assert.deepEqual(await tables(), [])));
@@ -75,7 +84,8 @@ test("a tour", async (context) => {
     });
     const { step, send, settled } = openConsole(cluster.directory);
     await send("now");
-    assert.match(String((await step(0)).notice), /another table has it/);
+    // The claim of the console that has ended must expire first.
+    await eventually(async () => assert.match(String((await step(0)).notice), /another table has it/));
     await send("tour/end", {}).then(settled);
     assert.equal((await client.scan({ TableName: "AzimuthTour" })).Count, 0);
   });

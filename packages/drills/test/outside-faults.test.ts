@@ -135,7 +135,8 @@ test("an observation without a fault has no verdict, and an earlier fault is not
 
 test("the verdict says that a restarted agent has forgotten an injected fault", async () => {
   const steps = [{ atMs: 0, fault: { kind: "cut", target: "az-2", forMs: 8_000 } }] as const;
-  const { notes } = await run({ down: ["node-2"], from: 4_000, to: 6_000, drill: { steps } });
+  const { notes, outcome } = await run({ down: ["node-2"], from: 4_000, to: 6_000, drill: { steps } });
+  assert.equal(outcome, "none");
   assert.match(notes.join(), /The fault "az-2 is cut off .*" ended early on node-2, whose host agent restarted/);
 });
 

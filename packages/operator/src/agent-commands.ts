@@ -92,7 +92,7 @@ export type AgentRequest = FaultSpec & {
   readonly peers?: readonly string[];
   /** Whether the target is an instance of a service. An agent only lists such a fault. */
   readonly isOfInstance?: boolean;
-  /** Makes the fault end when this time passes without a POST /faults/renew, as when its sender has died. */
+  /** Makes the fault end when this time passes without a POST /claim or /faults/renew. */
   readonly leaseMs?: number;
 };
 

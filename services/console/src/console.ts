@@ -149,10 +149,11 @@ function serveCluster(deps: ConsoleDeps, config: ConsoleConfig, hosts: HostWatch
     },
   };
 
-  const control = createControlApi({ ...deps, access, drills, instances }, config, faultSources);
+  const stopActivities = () => Promise.all([drills.stop(), tour.endAndWait("A reset of the cluster ended the tour.")]);
+  const control = createControlApi({ ...deps, access, drills, instances, stopActivities }, config, faultSources);
   const tour: Tour = new Tour({
     ...deps, status, access, sources: config, events: (after) => watch.events(after),
-    inject: control.post["/api/faults"]!, heal: control.post["/api/heal"]!,
+    inject: control.post["/api/claim/faults"]!, heal: control.post["/api/heal"]!,
   }, deps.background?.log);
   const nodeSources = (): NodeSources =>
     ({ nodes: config.nodes, healthTimeoutMs: config.timeoutMs, timeoutMs: actionTimeoutMs });

@@ -4,7 +4,7 @@
 // drill-archive.ts.
 //
 // While a service is in the zones, every drill judges that service, and is ordered from its runner (drill-orders.ts).
-import { depsOfCluster, type ReachableCluster } from "@azimuth/drills/run/cluster-deps.ts";
+import { depsOfCluster, withClaim, type ReachableCluster } from "@azimuth/drills/run/cluster-deps.ts";
 import type { Drill } from "@azimuth/drills/spec/drill.ts";
 import type { DrillDeps } from "@azimuth/drills/run/drill-deps.ts";
 import { stepTitles } from "@azimuth/drills/run/timed/drill-stages.ts";
@@ -15,6 +15,7 @@ import { isSeed } from "@azimuth/faults/parse-fault.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import { failure, type FetchJson, type HttpReply } from "@azimuth/operator/http.ts";
+import { claimCluster } from "./control/claim-cluster.ts";
 import { readDrillDocument } from "./control/drill-document.ts";
 import { verdictResponse } from "./control/verdict-response.ts";
 import { DrillArchive } from "./drill-archive.ts";
@@ -124,18 +125,20 @@ export class DrillManager {
         : await (document === undefined ? this.#find(name) : readDrillDocument(document));
       if (typeof drill === "string") return failure(400, drill);
       const { runner } = this.orders;
-      if (runner !== undefined || this.#hasService()) return this.#order(fields, drill, runner);
+      if (runner !== undefined || this.#hasService()) return await this.#order(fields, drill, runner);
       if (drill === undefined) return failure(409, 'The drill "all" needs a service in the zones.');
       const service = await this.#access.open();
       if (typeof service === "string") return failure(503, service);
       const { startDrill } = await import("@azimuth/drills/run/timed/run-drill.ts");
       const { reportHtml } = await import("@azimuth/drills/report/report-html.ts");
-      const deps = depsOfCluster({ ...this.#deps, runCommand: undefined }, this.#cluster, service);
+      const claim = await this.#claim(drill.name);
+      if (typeof claim === "string") return failure(409, claim);
+      const deps = withClaim(depsOfCluster({ ...this.#deps, runCommand: undefined }, this.#cluster, service), claim);
       const { promise: untilChecked, resolve: checkNow } = Promise.withResolvers<void>();
       const seeded = isSeed(seed) ? { ...drill, seed } : drill;
       const progress = startDrill(deps, seeded, isByHand ? { meanwhile: () => untilChecked } : {});
       const run = { id: this.#nextId(), source: "console", drill, isByHand, progress, verdict: undefined } as const;
-      const archived = progress.verdict.then((verdict) => {
+      const archived = progress.verdict.finally(() => claim.release()).then((verdict) => {
         this.#run = undefined;
         this.archive.add(viewOf({ ...run, verdict }, this.#deps.clock.wallNow()), () => reportHtml(verdict));
       });
@@ -187,12 +190,18 @@ export class DrillManager {
     return this.#isStarting || (this.#run ?? this.orders.view) !== undefined;
   }
 
+  #claim(name: string): ReturnType<typeof claimCluster> {
+    return claimCluster(this.#deps, this.#cluster, `the drill "${name}" in the console`);
+  }
+
   #nextId(): string {
     return `console-${this.#deps.clock.wallNow()}-${++this.#runCount}`;
   }
 
   /** `drill` is undefined for `all`. */
-  #order(fields: Readonly<Record<string, unknown>>, drill: Drill | undefined, runner: Runner | undefined): HttpReply {
+  async #order(
+    fields: Readonly<Record<string, unknown>>, drill: Drill | undefined, runner: Runner | undefined,
+  ): Promise<HttpReply> {
     if (this.archive.drills.some(({ outcome }) => outcome === null)) {
       return failure(409, "A drill in a terminal is using the service: wait for it, or stop it there.");
     }
@@ -201,6 +210,10 @@ export class DrillManager {
     }
     const read = readOrder(fields, drill, runner);
     if (typeof read === "string") return failure(400, read);
+    // The runner's command claims the cluster itself, but the user learns of a refusal here.
+    const claim = await this.#claim(drill?.name ?? allName);
+    if (typeof claim === "string") return failure(409, claim);
+    await claim.release();
     const order = { ...read, id: this.#nextId(), seed: isSeed(fields["seed"]) ? fields["seed"] : undefined };
     const ended = this.orders.place(order, drill ?? { name: allName, description: "Every scenario runs in turn." });
     this.#verdict = async () => {

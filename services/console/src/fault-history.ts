@@ -7,7 +7,7 @@ import type { EndedFault } from "@azimuth/operator/agent-commands.ts";
 import { askAgents } from "@azimuth/operator/ask-agents.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";
 import { listAt, numberAt } from "@azimuth/operator/json-fields.ts";
-import { mergeEnded } from "@azimuth/operator/merge-ended.ts";
+import { mergeEnded } from "@azimuth/operator/agents/merge-ended.ts";
 import type { FaultSources } from "@azimuth/operator/send-fault.ts";
 
 export interface FaultChanges {

@@ -2,6 +2,8 @@
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { test } from "node:test";
+import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
+import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import type { CauseName } from "../src/incident/causes.ts";
 import { cleanUp } from "../src/incident/clean-up.ts";
 import { findRecovery } from "../src/incident/client-impact.ts";
@@ -187,7 +189,9 @@ const cluster: IncidentCluster =
 
 test("no incident starts while a node is drained", async () => {
   const nodes = cluster.nodes.map(({ name }) => ({ name, state: "running", cutOffFrom: [], isDraining: name === "node-4" }));
-  const deps = { status: async () => ({ nodes, routers: [] }), drills: { view: null }, clock: { wallNow: () => 0 } };
+  const deps = {
+    status: async () => ({ nodes, routers: [] }), drills: { orders: {} }, clock: new ManualClock(), random: createSeededRandom("1"),
+  };
   const incidents = new IncidentManager(deps as unknown as IncidentDeps, cluster);
   await assert.rejects(incidents.start({ document: builtIn("dead-node.yaml"), seed: 1 }), /node-4 is drained/);
   assert.equal(incidents.isBusy, false);

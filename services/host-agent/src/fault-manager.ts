@@ -112,6 +112,10 @@ export class FaultManager {
     }
   }
 
+  expireLeases(): void {
+    for (const [id, { lease }] of this.#entries) if (lease !== undefined) void this.end(id, "expired");
+  }
+
   list(): readonly CurrentFault[] {
     this.#forgetEnded();
     const { clock } = this.#deps;

@@ -16,6 +16,7 @@
 //   GET  /faults/ended                               → { faults: EndedFault[], now }
 //   POST /faults/renew                               renews the faults that have a lease → { faults }, the active ones
 //   POST /faults                                     an AgentRequest → { faults }, with the new fault
+//   POST /claim                                      a ClaimRequest → {}; 409 if the claim has another holder
 //   POST /reload                                     reads the manifest again → { processes }: starts added processes,
 //                                                    stops removed ones, and leaves the others running
 //   POST /shutdown                                   stops everything and ends the agent
@@ -27,6 +28,7 @@ import {
 } from "@azimuth/operator/agent-commands.ts";
 import { failure, type FetchJson, type HttpHandler, type HttpReply, type HttpRequest } from "@azimuth/operator/http.ts";
 import type { Manifest } from "./agent-arguments.ts";
+import { ClaimKeeper } from "./claim-keeper.ts";
 import { damageNode, type DataFault } from "./disk-faults.ts";
 import { FaultManager, deliveredFaultsMax } from "./fault-manager.ts";
 import type { ProcessSpec } from "./processes.ts";
@@ -77,6 +79,7 @@ class Agent implements HostAgent {
   readonly #ended: () => void;
   readonly #supervisor: Supervisor;
   readonly #manager: FaultManager;
+  readonly #claim: ClaimKeeper;
   readonly #notice: ShutdownNotice;
   /** The address of each process's admin API, by name. */
   #adminOf: ReadonlyMap<string, string | undefined>;
@@ -99,6 +102,7 @@ class Agent implements HostAgent {
       reportOf: (name) => this.#supervisor.report(name),
       revive: (name) => this.#revive(name),
     });
+    this.#claim = new ClaimKeeper(clock, this.#manager);
     this.#supervisor = createSupervisor(deps, {
       ...config,
       // An empty variable counts as none.
@@ -114,10 +118,12 @@ class Agent implements HostAgent {
   }
 
   async shutdown(): Promise<void> {
+    this.#claim.forget();
     await Promise.all([this.#notice.announce(), stopInOrder(this.#supervisor, this.#config.shutdownOrder)]);
   }
 
   async killAll(): Promise<void> {
+    this.#claim.forget();
     await Promise.all(this.#supervisor.list().map(({ name }) => this.#supervisor.kill(name)));
   }
 
@@ -148,6 +154,7 @@ class Agent implements HostAgent {
       this.#manager.renewLeases();
       return { status: 200, body: { faults: this.#manager.list() } };
     }
+    if (path === "/claim") return this.#claim.serve(body);
     if (path === "/reload") return this.#reload();
     const action = path.slice(1);
     if (action === "heal" && isWithoutTarget(body)) return this.#healAll(body);

@@ -5,9 +5,9 @@ import { concealed, secretsOf } from "@azimuth/drills/evidence/conceal.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import { createRealRandom } from "@azimuth/foundation/real-random.ts";
 import { makeLogin } from "@azimuth/foundation/tls/real-login.ts";
-import { depsOfCluster, depsOfConsole, type OutsideDeps } from "@azimuth/drills/run/cluster-deps.ts";
+import { depsOfCluster, depsOfConsole, withClaim, type OutsideDeps } from "@azimuth/drills/run/cluster-deps.ts";
 import { lastEndMs, type Drill } from "@azimuth/drills/spec/drill.ts";
-import type { DrillDeps } from "@azimuth/drills/run/drill-deps.ts";
+import type { ClusterDeps, DrillDeps } from "@azimuth/drills/run/drill-deps.ts";
 import type { TimedEvent } from "@azimuth/drills/evidence/drill-events.ts";
 import type { DrillVerdict } from "@azimuth/drills/judge/drill-verdict.ts";
 import { drillMsMax } from "@azimuth/drills/spec/file/drill-file.ts";
@@ -37,6 +37,7 @@ import { findService, remoteService } from "../find-service.ts";
 import { optimizeOnlyHotCode } from "@azimuth/local-cluster/installation.ts";
 import { fetchJsonOf } from "@azimuth/local-cluster/local-agent.ts";
 import { readLocalCluster, tlsFolder } from "@azimuth/local-cluster/local-files.ts";
+import { Claim } from "@azimuth/operator/agents/claim.ts";
 import { withKeptConnections } from "@azimuth/operator/http.ts";
 import { readCpu } from "@azimuth/zonal-service/real-cpu.ts";
 import { requestsCsv } from "@azimuth/runs/record/requests-csv.ts";
@@ -123,7 +124,6 @@ export async function runOnce(
 ): Promise<number> {
   const secrets = secretsOf({ drill, environment: outer.environment, variables: command.env });
   const context = { ...outer, warn: (message: string) => outer.warn(secrets.removeFrom(message)) };
-  const { print } = context;
   if (drill.service?.compose !== undefined && (command.env ?? []).length > 0) {
     throw new CommandError(`A drill cannot change the variables of ${drill.service.compose}'s containers. Set them ` +
       "in the compose file, run `docker compose up` again, and use `drill compare` on the reports.");
@@ -133,15 +133,31 @@ export async function runOnce(
     throw new CommandError(
       `${secrets.removeFrom(address)} must be in the "env" of the service that calls that address.`);
   }
-  const isGuarded = command.temporary !== undefined || drill.service !== undefined;
-  const keepsOtherEndpoints = !isGuarded && !command.isolate;
-  const allowAws = isGuarded ? command.allowAws : keepsOtherEndpoints;
-  const programs = programsOf(drill);
   if (drill.service !== undefined && command.run !== undefined) {
     context.warn(`The drill has a service, so ${commandText(command.run)} is not run.`);
   }
-  for (const program of programs) checkProgram(context, program, allowAws);
-  const opened = await openDeps(context, command);
+  for (const program of programsOf(drill)) checkProgram(context, program, isolationOf(drill, command).allowAws);
+  const { deps, console } = await openDeps(context, command);
+  const name = given.replacement ? "a drill of a service" : `the drill "${secrets.removeFrom(drill.name)}"`;
+  const claim = await Claim.take(deps, `${name} in ${console.drillId === undefined ? "a terminal" : "the console"}`);
+  if (typeof claim === "string") throw new CommandError(visibleLines(claim));
+  const opened = { deps: { ...withClaim(deps, claim), secrets }, console };
+  return runOnCluster(context, opened, { drill, command, given }).finally(() => claim.release());
+}
+
+function isolationOf({ service }: Drill, { temporary, isolate, allowAws }: Omit<RunDrill, "file">) {
+  const isGuarded = temporary !== undefined || service !== undefined;
+  const keepsOtherEndpoints = !isGuarded && !isolate;
+  return { keepsOtherEndpoints, allowAws: isGuarded ? allowAws : keepsOtherEndpoints };
+}
+
+async function runOnCluster(
+  context: CommandContext, opened: OpenedCluster,
+  { drill, command, given }: { drill: Drill; command: Omit<RunDrill, "file">; given: Partial<Plan> },
+): Promise<number> {
+  const { print } = context;
+  const { allowAws, keepsOtherEndpoints } = isolationOf(drill, command);
+  const programs = programsOf(drill);
   if (drill.service !== undefined) optimizeOnlyHotCode();
   // No data directory in this folder leads `azimuth status` to a temporary cluster.
   if (command.temporary !== undefined && !given.isUnwatched) {
@@ -156,7 +172,7 @@ export async function runOnce(
   const { reports, writesRequests, onRequests } = command;
   const plan = { drill, options: {}, interrupt, reports, writesRequests, onRequests, ...given };
   const runWith = (environment: Environment, own?: Pick<DrillDeps, "openDeployment">): Promise<number> => {
-    const deps = { ...withCommands(opened.deps, { ...context, environment }), ...own, secrets };
+    const deps = { ...withCommands(opened.deps, { ...context, environment }), ...own };
     return plan.replacement?.({ ...opened, deps }) ?? runAndReport(context, { ...opened, deps }, plan);
   };
   const { env, port, redirect, isolate, temporary } = command;
@@ -246,7 +262,9 @@ export interface OpenedCluster {
   readonly console: ConsoleAddress;
 }
 
-async function openDeps(context: CommandContext, { where, temporary }: ClusterChoice): Promise<OpenedCluster> {
+async function openDeps(
+  context: CommandContext, { where, temporary }: ClusterChoice,
+): Promise<OpenedCluster & { readonly deps: ClusterDeps }> {
   const { invocation, environment } = context;
   const directory = dataDirectory(invocation, where.data);
   const own: OutsideDeps = {

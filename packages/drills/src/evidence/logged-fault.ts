@@ -35,3 +35,11 @@ export interface LoggedFault {
   /** Present if Azimuth did not inject the fault. */
   readonly outside?: Pick<OutsideFault, "cause" | "hasRestarted" | "zone"> & { readonly hasEnded: boolean };
 }
+
+/** A clause for each cause of an early end. */
+export const interruptionText: Readonly<Record<Interruption["cause"], string>> = {
+  healed: "someone healed it",
+  replaced: "someone injected it again",
+  started: "someone started or resumed one of its processes",
+  expired: "its lease at a host agent expired",
+};

@@ -1,20 +1,13 @@
 // Finds what someone else has done to a drill: ended one of its faults early, injected another, or written to its
 // tables. The run is then not the experiment that the drill describes, so it can neither pass nor fail.
 import { durationText } from "@azimuth/harness/duration.ts";
-import type { Interruption } from "@azimuth/operator/agent-commands.ts";
 import { consoleAgent, controlAgent, type RequestRecord } from "@azimuth/operator/request-record.ts";
 import { requestKindOf } from "@azimuth/runs/record/recorded-request.ts";
 import type { History } from "../evidence/history.ts";
+import { interruptionText } from "../evidence/logged-fault.ts";
 import { isOfApplication } from "../evidence/traffic/calls.ts";
 import { describeForgottenFaults } from "../measure/outside-faults.ts";
 import { describeStepFault } from "../spec/drill.ts";
-
-export const interruptionText: Readonly<Record<Interruption["cause"], string>> = {
-  healed: "someone healed it",
-  replaced: "someone injected it again",
-  started: "someone started or resumed one of its processes",
-  expired: "its lease at a host agent expired",
-};
 
 /** Adds any interference to the reasons why the drill has no verdict. */
 export function withInterference(history: History): History {

@@ -4,6 +4,7 @@ import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { CurrentFault, FaultSpec } from "@azimuth/faults/fault.ts";
 import type { CapacityReport } from "@azimuth/operator/capacity-report.ts";
+import { sendClaimToAgents, type Claim } from "@azimuth/operator/agents/claim.ts";
 import { collectRequests, keepRequests, type RecordSources } from "@azimuth/operator/collect-requests.ts";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import { collectStatus, type Sources } from "@azimuth/operator/collect-status.ts";
@@ -17,7 +18,7 @@ import type { Service } from "@azimuth/operator/signed-client.ts";
 import { sleep } from "@azimuth/harness/sleep.ts";
 import { collectUsage } from "../evidence/consumed-capacity.ts";
 import type { RegionAccess, RegionLayout } from "../evidence/region-access.ts";
-import type { AdminDeps, DrillDeps, Injected } from "./drill-deps.ts";
+import type { AdminDeps, ClusterDeps, DrillDeps, Injected } from "./drill-deps.ts";
 import { collectEndedFaults, readEndedFaults } from "./ended-faults.ts";
 import { collectArrivals, collectBacklogs } from "./regions/collect-replication.ts";
 
@@ -42,7 +43,7 @@ const pollMs = 200;
 /** The cluster's admin operations, with their raw HTTP responses. */
 interface ClusterApi {
   status(): Promise<ClusterStatus>;
-  fault(spec: FaultSpec): Promise<HttpReply>;
+  fault(spec: FaultSpec, lease: Claim["lease"]): Promise<HttpReply>;
   faults(): Promise<HttpReply>;
   heal(): Promise<HttpReply>;
   readonly listEndedFaults: DrillDeps["listEndedFaults"];
@@ -53,8 +54,9 @@ interface ClusterApi {
 }
 
 /** Returns dependencies that connect directly to the cluster's agents, nodes and routers. */
-export function depsOfCluster(outside: OutsideDeps, cluster: ReachableCluster, service: Service): DrillDeps {
-  return { ...adminDepsOfCluster(outside, cluster), service };
+export function depsOfCluster(outside: OutsideDeps, cluster: ReachableCluster, service: Service): ClusterDeps {
+  const sendClaim = (request: unknown) => sendClaimToAgents(outside.fetchJson, cluster.agents, request);
+  return { ...adminDepsOfCluster(outside, cluster), service, sendClaim };
 }
 
 export function adminDepsOfCluster(outside: OutsideDeps, cluster: ReachableCluster): AdminDeps {
@@ -65,7 +67,7 @@ export function adminDepsOfCluster(outside: OutsideDeps, cluster: ReachableClust
   const recordSources = { ...cluster, timeoutMs: readTimeoutMs };
   return depsBy(outside, {
     status,
-    fault: (spec) => sendFault(faultDeps, faultSources, spec),
+    fault: (spec, lease) => sendFault(faultDeps, faultSources, spec, lease),
     faults: () => listFaults(faultDeps, { ...cluster, timeoutMs: statusTimeoutMs }),
     listEndedFaults: () => collectEndedFaults(outside, cluster.agents),
     heal: () => endFaults(faultDeps, faultSources),
@@ -81,7 +83,7 @@ export function adminDepsOfCluster(outside: OutsideDeps, cluster: ReachableClust
 }
 
 /** Returns dependencies that go through the console at http://host:port, as a cluster in containers requires. */
-export function depsOfConsole(outside: OutsideDeps, console: string, service: Service): DrillDeps {
+export function depsOfConsole(outside: OutsideDeps, console: string, service: Service): ClusterDeps {
   const callApi = async (path: string, body?: object): Promise<HttpReply> => {
     const method = body === undefined ? "GET" : "POST";
     const reply = await outside.fetchJson(`${console}/api/${path}`, { method, body, timeoutMs: actionTimeoutMs });
@@ -95,7 +97,7 @@ export function depsOfConsole(outside: OutsideDeps, console: string, service: Se
   };
   const admin = depsBy({ ...outside, listOutsideFaults }, {
     status: async () => (await callApi("status")).body as ClusterStatus,
-    fault: (spec) => callApi("faults", spec),
+    fault: (spec, lease) => callApi(lease === undefined ? "faults" : "claim/faults", spec),
     faults: () => callApi("faults"),
     listEndedFaults: () => readEndedFaults(outside, `${console}/api`, actionTimeoutMs),
     heal: () => callApi("heal", {}),
@@ -117,15 +119,27 @@ export function depsOfConsole(outside: OutsideDeps, console: string, service: Se
         listAt((await callApi("record", { backlogs: true })).body, "reports") as ReplicationReport[],
     },
   });
-  return { ...admin, service };
+  return { ...admin, service, sendClaim: (request) => callApi("claim", request) };
+}
+
+/** Makes the faults end with the claim. A drill that has lost it sends nothing that would affect the next holder. */
+export function withClaim(deps: DrillDeps, claim: Claim): DrillDeps {
+  return {
+    ...deps, claim,
+    inject: async (spec) => (await claim.isHeld() ? deps.inject(spec, claim.lease)
+      : { hasBegun: false, faults: [], problems: [claim.loss ?? ""] }),
+    heal: async () => (await claim.isHeld() ? deps.heal() : []),
+    fetchJson: async (url, options) => (!url.startsWith(deps.service.endpoint) || await claim.isHeld()
+      ? deps.fetchJson(url, options) : { kind: "unreachable", reason: "the claim on the cluster has expired" }),
+  };
 }
 
 function depsBy(outside: OutsideDeps, api: ClusterApi): AdminDeps {
   const { keepRequests, readRequests, readUsage, regions, listEndedFaults } = api;
   return {
     ...outside, keepRequests, readRequests, readUsage, regions, listEndedFaults, readStatus: api.status,
-    async inject(spec) {
-      const { faults, problems } = injectedIn(await api.fault(spec));
+    async inject(spec, lease) {
+      const { faults, problems } = injectedIn(await api.fault(spec, lease));
       const hasBegun = faults.length > 0 || problems.length === 0;
       const missing = hasBegun && spec.kind === "restart" ? await untilRunning(outside, api) : [];
       return { hasBegun, faults, problems: [...problems, ...missing] };

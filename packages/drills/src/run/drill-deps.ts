@@ -5,6 +5,7 @@ import type { CurrentFault, FaultSpec } from "@azimuth/faults/fault.ts";
 import type { OutsideFaults } from "@azimuth/faults/outside-fault.ts";
 import type { EndedFault } from "@azimuth/operator/agent-commands.ts";
 import type { TableOrIndexUsage } from "@azimuth/operator/capacity-report.ts";
+import type { Claim, SendClaim } from "@azimuth/operator/agents/claim.ts";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import type { RecordedRequests } from "@azimuth/operator/request-record.ts";
 import type { ServiceDeps } from "@azimuth/runs/loads/service-client.ts";
@@ -34,7 +35,9 @@ export interface InjectedSpec extends Injected {
 export interface DrillDeps extends ServiceDeps {
   /** The endpoint for the built-in loads, and for assertions about the data. */
   readonly service: Service;
-  inject(spec: FaultSpec): Promise<InjectedSpec>;
+  inject(spec: FaultSpec, lease?: Claim["lease"]): Promise<InjectedSpec>;
+  /** The drill's claim on the cluster. If it is lost, the drill ends without a verdict. */
+  readonly claim?: Pick<Claim, "loss"> | undefined;
   /** Ends every fault and restarts the stopped processes. Returns a message for each problem that remains. */
   heal(): Promise<readonly string[]>;
   /** Returns all active faults, including those that the drill did not inject. */
@@ -74,6 +77,11 @@ export interface DrillDeps extends ServiceDeps {
   readonly secrets?: Secrets | undefined;
   /** Runs a `command` assertion; undefined where commands are not allowed. */
   readonly runCommand: ((command: string) => Promise<CommandResult>) | undefined;
+}
+
+/** The dependencies on a real cluster, which a drill claims first. */
+export interface ClusterDeps extends DrillDeps {
+  readonly sendClaim: SendClaim;
 }
 
 export interface ScriptRun {

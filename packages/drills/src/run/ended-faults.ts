@@ -1,7 +1,7 @@
 // Reads the host agents' record of the faults that have ended, and converts its times to this process's clock. The
 // record has every injected fault, whoever injected it and however short it was.
 import type { Clock } from "@azimuth/foundation/clock.ts";
-import type { EndedFault } from "@azimuth/operator/agent-commands.ts";
+import type { EndedFault, Interruption } from "@azimuth/operator/agent-commands.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";
 import { listAt, numberAt } from "@azimuth/operator/json-fields.ts";
 import { estimateClockOffset } from "../evidence/traffic/router-clock.ts";
@@ -36,4 +36,14 @@ export async function readEndedFaults(
     ...(injectedAt !== undefined && { injectedAt: injectedAt - aheadMs }),
     ...(interruption && { interruption: { ...interruption, at: interruption.at - aheadMs } }),
   }));
+}
+
+/** Returns when a fault that was injected at `began` ended, and why if that was early. */
+export function findEnd(
+  record: readonly EndedFault[], id: string, began: number,
+): { readonly at: number; readonly cause: Interruption["cause"] | undefined } | undefined {
+  // A fault that was replaced goes on.
+  const last = record.filter((part) => part.id === id && part.ended > began && part.interruption?.cause !== "replaced")
+    .sort((one, other) => one.ended - other.ended).at(-1);
+  return last && { at: last.ended, cause: last.interruption?.cause };
 }

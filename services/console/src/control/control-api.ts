@@ -12,7 +12,7 @@ import { collectRequestLog, isSearch } from "@azimuth/tracing/request-log.ts";
 import type { DrillManager, DrillManagerDeps } from "../drill-manager.ts";
 import type { ServiceAccess } from "../service-access.ts";
 import { ControlError } from "./control-error.ts";
-import { DataManager, type DeclaredTablesDeps } from "./data-manager.ts";
+import { DataManager, type DataManagerDeps, type DeclaredTablesDeps } from "./data-manager.ts";
 import { faultRoutes } from "./fault-routes.ts";
 import type { InstanceFaultDeps } from "./instance-faults.ts";
 import { Observations } from "./observations.ts";
@@ -23,6 +23,7 @@ import { verdictResponse } from "./verdict-response.ts";
 export interface ControlApiDeps extends DrillManagerDeps, DeclaredTablesDeps {
   readonly access: ServiceAccess;
   readonly drills: DrillManager;
+  readonly stopActivities: DataManagerDeps["stopActivities"];
   readonly instances: InstanceFaultDeps["instances"];
 }
 

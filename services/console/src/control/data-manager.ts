@@ -6,7 +6,6 @@ import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import { regionNamesOf } from "@azimuth/operator/regions/region-sources.ts";
 import { endFaults, type FaultSources, type HealedReply } from "@azimuth/operator/send-fault.ts";
 import type { Service } from "@azimuth/operator/signed-client.ts";
-import type { DrillManager } from "../drill-manager.ts";
 import { awaitReplicas, awaitRequests, awaitService } from "./await-cluster.ts";
 import { ClusterData, type SavedData } from "./cluster-data.ts";
 import { ControlError } from "./control-error.ts";
@@ -21,7 +20,8 @@ export interface DeclaredTablesDeps {
 }
 
 export interface DataManagerDeps extends ObservationsDeps, DeclaredTablesDeps {
-  readonly drills: DrillManager;
+  /** Ends the console's drill or tour, whose table a reset would change. */
+  readonly stopActivities: () => Promise<unknown>;
   readonly observations: Observations;
 }
 
@@ -69,7 +69,7 @@ export class DataManager {
     }
     return this.#enqueue(async () => {
       const [deps, sources] = [this.#deps, this.#sources];
-      await deps.drills.stop();
+      await deps.stopActivities();
       const healed = (await deps.observations.around(() => endFaults(deps, sources))).body as HealedReply;
       if (healed.problems.length > 0) throw new ControlError(502, healed.problems.join(" "));
       const faults = healed.faults.map(({ id }) => id);

@@ -1,9 +1,11 @@
 // The routes that inject and heal (end) faults. Each notifies the open observations, which record a test's traffic and
-// faults, so that their verdicts include even a fault that lasted for a millisecond.
+// faults, so that their verdicts include even a fault that lasted for a millisecond. A drill that reaches only the
+// console claims the cluster here, and injects the faults that end with its claim.
 import { parseFault } from "@azimuth/faults/parse-fault.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { actOnProcesses } from "@azimuth/operator/act-on-processes.ts";
 import { processActions } from "@azimuth/operator/agent-commands.ts";
+import { claimLeaseMs, sendClaimToAgents, type Claim } from "@azimuth/operator/agents/claim.ts";
 import { canonicalPlace, processesIn } from "@azimuth/operator/regions/fault-targets.ts";
 import type { HttpReply } from "@azimuth/operator/http.ts";
 import {
@@ -34,7 +36,7 @@ export function faultRoutes(deps: FaultRouteDeps, sources: FaultSources): Readon
     for (const each of observations.all) each.noteRestart({ kind: "restart", target: restarted }, names, began);
     return reply;
   });
-  const inject: Route = async (body) => {
+  const inject = async (body: unknown, lease?: Claim["lease"]): Promise<HttpReply> => {
     const parsed = parseFault(body);
     if (parsed.kind === "invalid") return sendFault(deps, sources, body);
     const spec = observations.all.at(-1)?.seeded(parsed.spec) ?? parsed.spec;
@@ -42,7 +44,7 @@ export function faultRoutes(deps: FaultRouteDeps, sources: FaultSources): Readon
     if (tables.length > 0) await awaitLeaders(deps, tables);
     return observed(spec.kind === "restart" ? spec.target : undefined, async () => {
       const began = clock.wallNow();
-      const reply = await sendSplitFault(deps, sources, spec);
+      const reply = await sendSplitFault(deps, sources, spec, lease);
       const { faults, damage = [] } = reply.body as FaultsReply;
       const names = damage.map(({ name }) => name);
       const hasEnded = names.length > 0 && faults.length === 0;
@@ -62,6 +64,8 @@ export function faultRoutes(deps: FaultRouteDeps, sources: FaultSources): Readon
   };
   return {
     "/api/faults": inject,
+    "/api/claim": (body) => sendClaimToAgents(fetchJson, sources.agents, body),
+    "/api/claim/faults": (body) => inject(body, { leaseMs: claimLeaseMs }),
     ...Object.fromEntries([...processActions, "cut", "heal"].map((action) => [`/api/${action}`, act(action)])),
   };
 }

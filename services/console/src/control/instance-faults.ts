@@ -30,23 +30,23 @@ const endedKindsByAction: Readonly<Record<string, readonly string[]>> = {
 
 /** Like `sendFault`, and responds in the same form. */
 export async function sendSplitFault(
-  deps: InstanceFaultDeps, sources: FaultSources, spec: FaultSpec,
+  deps: InstanceFaultDeps, sources: FaultSources, spec: FaultSpec, lease?: Pick<AgentRequest, "leaseMs">,
 ): Promise<HttpReply> {
   const [instances, isOfInstance] = [deps.instances(), isInstanceName(spec.target)];
   const hasCaller = "caller" in spec && spec.caller !== undefined;
-  if (!isOfInstance && (instances.length === 0 || hasCaller)) return sendFault(deps, sources, spec);
+  if (!isOfInstance && (instances.length === 0 || hasCaller)) return sendFault(deps, sources, spec, lease);
   if (instances.length === 0) return failure(404, `There is no ${spec.target}, because no service is in the zones.`);
   if (hasCaller) return failure(400, `A fault on the calls of ${spec.target} cannot also have a "caller".`);
   const parts = byCaller(spec, instances) as readonly FaultSpec[];
   if (parts.length > 1) {
-    const replies = await Promise.all(parts.map((part) => sendSplitFault(deps, sources, part)));
+    const replies = await Promise.all(parts.map((part) => sendSplitFault(deps, sources, part, lease)));
     const all = (name: keyof FaultsReply): readonly unknown[] => replies.flatMap(({ body }) => listAt(body, name));
     return replies.find(({ status }) => status !== 200) ??
       { status: 200, body: { faults: all("faults"), problems: all("problems") } };
   }
   const { onCluster, error } = splitFault(spec, instances);
   if (error !== undefined) return failure(404, error);
-  if (onCluster !== undefined) return sendFault(deps, sources, onCluster);
+  if (onCluster !== undefined) return sendFault(deps, sources, onCluster, lease);
   if (!instanceFaultKinds.includes(spec.kind)) {
     return failure(400, `The fault ${spec.kind} applies to the database, and not to ${spec.target}.`);
   }

@@ -14,7 +14,7 @@ export interface IncidentDeps extends DrillManagerDeps {
   readonly builtInIncidents?: () => readonly DrillText[];
   readonly status: () => Promise<ClusterStatus>;
   readonly access: Pick<ServiceAccess, "open">;
-  readonly drills: Pick<DrillManager, "view" | "archive">;
+  readonly drills: Pick<DrillManager, "orders" | "archive">;
   readonly mask: FaultMask;
   readonly signals: { wake(): void; readonly history: readonly FiredAlert[] };
   readonly log: Pick<Logger, "unexpected"> | undefined;

@@ -2,8 +2,10 @@
 // stay hidden until its end. The drill code is loaded when the first incident starts.
 import { seedMax } from "@azimuth/faults/catalog.ts";
 import { isSeed } from "@azimuth/faults/parse-fault.ts";
+import { sendClaimToAgents, type Claim } from "@azimuth/operator/agents/claim.ts";
 import { listAt } from "@azimuth/operator/json-fields.ts";
 import { endFaults, listFaults } from "@azimuth/operator/send-fault.ts";
+import { claimCluster } from "../control/claim-cluster.ts";
 import { ControlError } from "../control/control-error.ts";
 import { readMembers } from "../control/read-members.ts";
 import { Archive } from "../history/archive.ts";
@@ -19,12 +21,15 @@ const savedName = "incident";
 /** A seed that the console draws is short enough to read out to a class. */
 const drawnSeeds = 100_000;
 
+type SavedIncident = IncidentRecord & { readonly savedAt: number; readonly claimId?: string };
+
 export class IncidentManager {
   readonly #deps: IncidentDeps;
   readonly #cluster: IncidentCluster;
   readonly #debriefs: Archive<KeptDebrief, KeptDebrief>;
   #run: IncidentRun | undefined;
   #record: IncidentRecord | undefined;
+  #claim: Claim | undefined;
   #isStarting = false;
   #finished = Promise.resolve();
 
@@ -32,11 +37,14 @@ export class IncidentManager {
     this.#deps = deps;
     this.#cluster = cluster;
     this.#debriefs = new Archive(debriefFormat, deps.history);
-    deps.history?.load<IncidentRecord & { readonly savedAt: number }>(savedName, ({ savedAt, ...record }) => {
+    deps.history?.load<SavedIncident>(savedName, ({ savedAt, claimId, ...record }) => {
       if (record.ended === null) record.notes.push("The console stopped during the incident, which ended it.");
       record.ended ??= savedAt;
       this.#record = record;
-      if (!record.isCleanedUp) this.#finished = this.#finish(record, endFaults(deps, forActions(cluster)));
+      // Releasing the claim ends the incident's faults, and not those of a drill that has begun since.
+      const heal = () => (claimId === undefined ? endFaults(deps, forActions(cluster))
+        : sendClaimToAgents(deps.fetchJson, cluster.agents, { id: claimId, holder: null }));
+      if (!record.isCleanedUp) this.#finished = this.#finish(record, heal());
       // Version 0.7.0 kept only the record.
       else if (this.#debriefs.get(record.id) === undefined) this.#debriefs.save(debriefOf(record));
     });
@@ -83,14 +91,20 @@ export class IncidentManager {
     this.#isStarting = true;
     try {
       const plan = await this.#plan(body);
+      const claim = await claimCluster(this.#deps, this.#cluster, "a mystery incident in the console");
+      if (typeof claim === "string") throw new ControlError(409, claim);
+      this.#claim = claim;
       await this.#requireHealthyCluster();
       const service = await this.#deps.access.open();
       if (typeof service === "string") throw new ControlError(503, service);
       const { IncidentRun } = await import("./incident-run.ts");
-      const run = (this.#run = new IncidentRun(this.#deps, this.#cluster, service, plan));
+      const run = (this.#run = new IncidentRun(this.#deps, this.#cluster, service, plan, claim));
       this.#record = run.record;
       this.save();
       this.#finished = this.#finish(run.record, run.run(() => this.save()));
+    } catch (error) {
+      await this.#release();
+      throw error;
     } finally {
       this.#isStarting = false;
     }
@@ -106,7 +120,7 @@ export class IncidentManager {
   }
 
   save(): void {
-    this.#deps.history?.save(savedName, () => ({ ...this.#record, savedAt: this.now }));
+    this.#deps.history?.save(savedName, () => ({ ...this.#record, savedAt: this.now, claimId: this.#claim?.id }));
   }
 
   #endedView(kept: KeptDebrief, state: EndedView["state"]): EndedView {
@@ -146,7 +160,8 @@ export class IncidentManager {
   async #requireHealthyCluster(): Promise<void> {
     const [{ nodes, routers }, { body }] =
       await Promise.all([this.#deps.status(), listFaults(this.#deps, this.#cluster)]);
-    if (this.#deps.drills.view?.outcome === null) throw new ControlError(409, "A drill is running: stop it first.");
+    // A drill that has just been ordered from a service's runner has no claim yet.
+    if (this.#deps.drills.orders.view !== undefined) throw new ControlError(409, "A drill is running: stop it first.");
     if (listAt(body, "faults").length > 0) throw new ControlError(409, "A fault is active: heal it first.");
     // A fault of an empty node may have no symptom, and the clean-up could undo the operator's own drain.
     const drained = nodes.find(({ isDraining }) => isDraining);
@@ -159,10 +174,16 @@ export class IncidentManager {
     throw new ControlError(409, `An incident needs a healthy cluster, but ${impaired.name} is down or cut off.`);
   }
 
+  async #release(): Promise<void> {
+    await this.#claim?.release();
+    this.#claim = undefined;
+  }
+
   async #finish(record: IncidentRecord, healing: Promise<unknown>): Promise<void> {
     const report = (error: unknown) => this.#deps.log?.unexpected("incident", error);
     await healing.catch(report);
     await import("./clean-up.ts").then(({ cleanUp }) => cleanUp(this.#deps, this.#cluster, record)).catch(report);
+    await this.#release();
     record.isCleanedUp = true;
     this.#run = undefined;
     this.save();

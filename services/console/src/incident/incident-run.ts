@@ -1,17 +1,20 @@
 // Runs one mystery incident as a drill, and fills its record. The drill provides the load, the healing and the report.
-// The steps are injected here, because they need a lease: the agents end them if this console stops renewing it.
+// The steps are injected here, because they must stay hidden, and a mitigation may end them.
+import { interruptionText } from "@azimuth/drills/evidence/logged-fault.ts";
 import { reportHtml } from "@azimuth/drills/report/report-html.ts";
-import { depsOfCluster } from "@azimuth/drills/run/cluster-deps.ts";
+import { depsOfCluster, withClaim } from "@azimuth/drills/run/cluster-deps.ts";
+import { collectEndedFaults, findEnd } from "@azimuth/drills/run/ended-faults.ts";
 import { startDrill, type RunningDrill } from "@azimuth/drills/run/timed/run-drill.ts";
+import { isCatalogFault } from "@azimuth/drills/spec/drill.ts";
 import type { CurrentFault, FaultSpec } from "@azimuth/faults/fault.ts";
 import { describeFault, nameOf } from "@azimuth/faults/fault-names.ts";
 import { Ending, sleep } from "@azimuth/harness/sleep.ts";
 import { actOnProcesses } from "@azimuth/operator/act-on-processes.ts";
-import { askAgents } from "@azimuth/operator/ask-agents.ts";
-import type { FetchJson, HttpReply } from "@azimuth/operator/http.ts";
-import { listAt, textsAt } from "@azimuth/operator/json-fields.ts";
+import type { Claim } from "@azimuth/operator/agents/claim.ts";
+import { withKeptConnections, type FetchJson, type HttpReply } from "@azimuth/operator/http.ts";
+import { listAt } from "@azimuth/operator/json-fields.ts";
 import { checkerName } from "@azimuth/operator/request-record.ts";
-import { sendFault } from "@azimuth/operator/send-fault.ts";
+import { listFaults, sendFault, type FaultsReply } from "@azimuth/operator/send-fault.ts";
 import { classifyResponse, isRetryable, type Service } from "@azimuth/operator/signed-client.ts";
 import { LoadError } from "@azimuth/runs/loads/load.ts";
 import { ServiceClient } from "@azimuth/runs/loads/service-client.ts";
@@ -21,8 +24,7 @@ import type { Action, HiddenFault, IncidentRecord } from "./incident-record.ts";
 import { BatchJob, createTable, incidentTable, raiseTableLimit } from "./incident-table.ts";
 import type { IncidentPlan, PlannedStep } from "./plan-incident.ts";
 
-const leaseMs = 20_000;
-const renewEveryMs = 2_000;
+const pollEveryMs = 2_000;
 const earlierAlertsMsMax = 40_000;
 const injectionsMax = 5;
 const shiftMs = 3_600_000;
@@ -32,6 +34,7 @@ export class IncidentRun {
   readonly #deps: IncidentDeps;
   readonly #cluster: IncidentCluster;
   readonly #service: Service;
+  readonly #claim: Claim;
   readonly #admin: ServiceClient;
   readonly #job = new BatchJob();
   readonly #ending = new Ending();
@@ -42,10 +45,11 @@ export class IncidentRun {
   readonly plan: IncidentPlan;
   readonly record: IncidentRecord;
 
-  constructor(deps: IncidentDeps, cluster: IncidentCluster, service: Service, plan: IncidentPlan) {
+  constructor(deps: IncidentDeps, cluster: IncidentCluster, service: Service, plan: IncidentPlan, claim: Claim) {
     this.#deps = { ...deps, fetchJson: deps.mask.unmasked };
     this.#cluster = cluster;
     this.#service = service;
+    this.#claim = claim;
     this.#admin = new ServiceClient(deps, service, checkerName);
     this.plan = plan;
     const { drill: { name, description }, seed, places } = plan;
@@ -60,10 +64,10 @@ export class IncidentRun {
   async run(save: () => void): Promise<void> {
     const { clock, signals, log } = this.#deps;
     signals.wake();
-    const timer = clock.every(renewEveryMs, () => {
+    const timer = clock.every(pollEveryMs, () => {
       if (this.#ending.isOver) return;
       this.#copyAlerts();
-      this.#renew().then(save).catch((error: unknown) => log?.unexpected("incident", error));
+      this.#noteEnds().then(save).catch((error: unknown) => log?.unexpected("incident", error));
     });
     try {
       await createTable(clock, this.#admin);
@@ -143,8 +147,12 @@ export class IncidentRun {
     const ownLoad = load?.kv === undefined ? load : { ...load, kv: { ...load.kv, table: incidentTable } };
     const drill = { ...this.plan.drill, seed, steps: [], load: ownLoad };
     const outside = { ...this.#deps, fetchJson: this.#measuringFetch, runCommand: undefined };
-    const deps = depsOfCluster(outside, this.#cluster, this.#service);
-    const progress = (this.#drill = startDrill(deps, drill, { meanwhile: () => this.#runSteps() }));
+    const deps = withClaim(depsOfCluster(outside, this.#cluster, this.#service), this.#claim);
+    const progress = (this.#drill = startDrill(deps, drill, {
+      meanwhile: () => this.#runSteps(),
+      isOfMeanwhile: ({ spec }) => spec.kind === "restart" || spec.kind === "shift" ||
+        (isCatalogFault(spec) && [...this.#idByFault.values()].includes(nameOf(spec))),
+    }));
     void this.#job.run(clock, new ServiceClient(deps, this.#service, "batch-job", jobTimeoutMs));
     const verdict = await progress.verdict;
     const run = { id: this.record.id, source: "console", isByHand: true, drill, progress, verdict } as const;
@@ -162,7 +170,7 @@ export class IncidentRun {
     await Promise.all(this.plan.steps.map((step) => this.#runStep(step)));
     this.end("The incident ended by itself, because it had no step left.");
     // The drill heals next, which must include a shift that is still on its way.
-    await Promise.allSettled(this.#mitigating);
+    await Promise.allSettled([...this.#mitigating, this.#noteEnds()]);
   }
 
   /** An alert that still fires for the previous incident could not fire anew for this one. */
@@ -211,24 +219,30 @@ export class IncidentRun {
   /** Retries while no agent confirms the fault, as on a busy machine. A repeated fault replaces the first. */
   async #inject(fault: FaultSpec): Promise<HttpReply> {
     for (let attempt = 1; ; attempt++) {
-      const reply = await sendFault(this.#deps, forActions(this.#cluster), fault, { leaseMs });
+      const reply = await sendFault(this.#deps, forActions(this.#cluster), fault, this.#claim.lease);
       if (reply.status !== 502 || listAt(reply.body, "faults").length > 0 || attempt === injectionsMax) return reply;
-      await sleep(this.#deps.clock, renewEveryMs, this.#ending);
+      await sleep(this.#deps.clock, pollEveryMs, this.#ending);
       if (this.#ending.isOver) return reply;
     }
   }
 
-  /** Also notes the faults that something has ended, such as a restart. */
-  async #renew(): Promise<void> {
-    const injected = [...this.#idByFault];
-    const request = { method: "POST", path: "/faults/renew", body: {} } as const;
-    // A TLS handshake with every agent would cost more than the load does.
-    const overKeptConnection: FetchJson = (url, options) => this.#deps.fetchJson(url, { ...options, keepAlive: true });
-    const sources = { ...this.#cluster, timeoutMs: leaseMs / 2 };
-    const { replies, problems } = await askAgents(overKeptConnection, sources, request);
-    if (problems.length > 0 || this.#ending.isOver) return;
-    const active = replies.flatMap((reply) => textsAt(reply, "faults", "id"));
-    for (const [fault, id] of injected) if (!active.includes(id)) fault.ended ??= this.#deps.clock.wallNow();
+  /** Notes when and why the faults ended that something else has ended, such as a restart. */
+  async #noteEnds(): Promise<void> {
+    const open = [...this.#idByFault].filter(([{ ended }]) => ended === null);
+    const deps = { ...this.#deps, fetchJson: withKeptConnections(this.#deps.fetchJson) };
+    const { faults, problems } = (await listFaults(deps, this.#cluster)).body as FaultsReply;
+    const gone = open.filter(([, id]) => faults.every((active) => active.id !== id));
+    if (gone.length === 0 || problems.length > 0) return;
+    const record = await collectEndedFaults(deps, this.#cluster.agents) ?? [];
+    for (const [fault, id] of gone) {
+      const { at = deps.clock.wallNow(), cause } = findEnd(record, id, fault.began) ?? {};
+      if (fault.ended !== null || at >= (this.record.ended ?? Infinity)) continue;
+      fault.ended = at;
+      if (cause !== "healed" && cause !== "expired") continue;
+      const reason = `The fault "${fault.sentence}" ended early: ${interruptionText[cause]}.`;
+      this.record.notes.push(reason);
+      this.#drill?.withholdVerdict?.(reason);
+    }
   }
 
   #copyAlerts(): void {

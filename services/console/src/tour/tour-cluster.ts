@@ -1,6 +1,10 @@
 // The cluster as one tour uses it: requests on the tour's table, the location of its key, events, and one fault. The
 // requests are ordinary signed ones, so they appear in the request log like an application's.
+import { interruptionText } from "@azimuth/drills/evidence/logged-fault.ts";
+import { collectEndedFaults, findEnd } from "@azimuth/drills/run/ended-faults.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
+import type { Random } from "@azimuth/foundation/random.ts";
+import { durationText } from "@azimuth/harness/duration.ts";
 import { Ending, sleep } from "@azimuth/harness/sleep.ts";
 import type { Sources } from "@azimuth/operator/collect-status.ts";
 import type { HttpReply } from "@azimuth/operator/http.ts";
@@ -17,10 +21,11 @@ import type { ServiceAccess } from "../service-access.ts";
 
 export interface TourDeps extends LocateDeps {
   readonly clock: Clock;
+  readonly random: Random;
   readonly sources: Sources;
   readonly access: Pick<ServiceAccess, "open">;
   readonly events: (after: number) => Promise<EventList>;
-  /** The handlers of POST /api/faults and POST /api/heal. */
+  /** The handlers of POST /api/claim/faults and POST /api/heal. */
   readonly inject: (fault: object) => Promise<HttpReply>;
   readonly heal: (body: object) => Promise<HttpReply>;
 }
@@ -34,7 +39,7 @@ const userAgent = "azimuth-tour";
 const requestMs = 15_000;
 const waitMsMax = 90_000;
 const pollMs = 250;
-/** The host agents end the fault after this time, even if the console is gone. */
+/** The host agents end the fault after this time, even if the tour goes no further. */
 const outageMsMax = 300_000;
 
 export class TourCluster {
@@ -42,6 +47,7 @@ export class TourCluster {
   /** Ends the waits of a step that is in progress. */
   readonly ending = new Ending();
   killedZone: string | undefined;
+  #killedAt = 0;
   #faultId: string | null = null;
   /** The endpoint and the key of the last request, if it succeeded. */
   #service: Service | undefined;
@@ -153,11 +159,20 @@ export class TourCluster {
   }
 
   async kill(zone: string): Promise<void> {
+    this.#killedAt = this.deps.clock.wallNow();
     const reply = await this.deps.inject({ kind: "kill", target: zone, silent: true, forMs: outageMsMax });
     this.killedZone = zone;
     // Some agents may have applied the fault although the reply is an error.
     this.#faultId = stringAt(listAt(reply.body, "faults")[0], "id");
     bodyOf(reply);
+  }
+
+  /** Returns a sentence if the tour's fault has ended, although the tour has not healed it. */
+  async describeEarlyEnd(): Promise<string | undefined> {
+    const record = await collectEndedFaults(this.deps, this.deps.sources.agents) ?? [];
+    const end = findEnd(record, this.#faultId ?? "", this.#killedAt);
+    return end && `The outage of ${this.killedZone} ended after ${durationText(end.at - this.#killedAt)}, because ` +
+      `${end.cause === undefined ? "its time was up" : interruptionText[end.cause]}.`;
   }
 
   /** Ends the tour's own fault, if it is still active. */

@@ -136,6 +136,8 @@ async function killZone(cluster: TourCluster): Promise<StepResult> {
   }
   const { clock } = cluster.deps;
   const [first, ...others] = keysIn(before, "user", outageWrites);
+  // A visitor may have deleted the item, which would look like a lost write.
+  await cluster.call("PutItem", { TableName, Item });
   const killedAt = clock.now();
   await cluster.kill(zone);
   await cluster.call("PutItem", { TableName, Item: { id: first } });
@@ -143,6 +145,8 @@ async function killZone(cluster: TourCluster): Promise<StepResult> {
   for (const id of others) await cluster.call("PutItem", { TableName, Item: { id } });
   const read = await cluster.call("GetItem", { TableName, Key: Item, ConsistentRead: true }) as { Item?: object };
   const events = await cluster.until("an election", async () => {
+    const earlyEnd = await cluster.describeEarlyEnd();
+    if (earlyEnd !== undefined) throw new ControlError(409, `${earlyEnd} Run the step again.`);
     const found = (await cluster.eventsOf(partition)).filter((one) => one.kind === "election" && one.term > term!);
     return found.length > 0 ? found : undefined;
   });
@@ -163,6 +167,7 @@ async function killZone(cluster: TourCluster): Promise<StepResult> {
 async function restartZone(cluster: TourCluster): Promise<StepResult> {
   const { killedZone: zone, deps: { clock } } = cluster;
   if (zone === undefined) return { sentences: ["No zone was killed."], commands: [] };
+  const earlyEnd = await cluster.describeEarlyEnd();
   await cluster.heal();
   const { partition } = (await cluster.locate(`${zone} to catch up`, isReplicated)).partition;
   const end = clock.now() + eventDelayMsMax;
@@ -171,7 +176,7 @@ async function restartZone(cluster: TourCluster): Promise<StepResult> {
     return found.some(({ kind }) => kind === "catch-up") || clock.now() > end ? found : undefined;
   });
   return {
-    sentences: [`${zone} is running again, and no replica of partition ${partition} lags.`],
+    sentences: [earlyEnd ?? [], `${zone} is running again, and no replica of partition ${partition} lags.`].flat(),
     events, location: await cluster.locate(`${zone} to catch up`, isReplicated),
     commands: [`azimuth restart ${zone}`, "azimuth events"],
   };

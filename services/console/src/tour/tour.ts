@@ -1,10 +1,12 @@
 // Runs the console's tour of the cluster, one step for each request. The console keeps the state and not the page, so
-// that it can clean up when the page is closed. If the console itself ends, the fault expires at the host agents, and
+// that it can clean up when the page is closed. If the console itself ends, its claim and its fault expire, and
 // the next console deletes the table.
 import type { Timer } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
+import type { Claim } from "@azimuth/operator/agents/claim.ts";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import { failure, type HttpReply } from "@azimuth/operator/http.ts";
+import { claimCluster } from "../control/claim-cluster.ts";
 import { ControlError } from "../control/control-error.ts";
 import { TourCluster, tourTable, type TourDeps } from "./tour-cluster.ts";
 import { tourSteps, type StepResult } from "./tour-steps.ts";
@@ -32,6 +34,7 @@ export class Tour {
   readonly #deps: TourDeps;
   readonly #log: Pick<Logger, "unexpected"> | undefined;
   #cluster: TourCluster | undefined;
+  #claim: Claim | undefined;
   #results: StepResult[] = [];
   #state: TourView["state"] = "idle";
   #question: string | null = null;
@@ -63,11 +66,19 @@ export class Tour {
   }
 
   /** Starts the next step. The request names it, so that a second click or a second page cannot run a further one. */
-  step(body: unknown): HttpReply {
+  async step(body: unknown): Promise<HttpReply> {
     const { step, isConfirmed } = (body ?? {}) as { readonly step?: unknown; readonly isConfirmed?: unknown };
     if (this.#state === "running" || this.#state === "ending") return failure(409, "The last step has not finished.");
     const next = this.#state === "idle" ? 0 : this.#results.length;
     if (step !== next) return failure(409, `"step" must be ${next}, the index of the next step.`);
+    if (this.#state === "idle") {
+      const claim = await claimCluster(this.#deps, this.#deps.sources, "the console's tour");
+      if (typeof claim === "string") return failure(409, claim);
+      // Without a responding agent, two simultaneous requests both get a claim.
+      if (this.#state !== "idle") return claim.release().then(() => this.view());
+      this.#claim = claim;
+    }
+    if (this.#claim?.loss !== undefined) return this.end(this.#claim.loss);
     if (next === 0) this.#results = [];
     const cluster = (this.#cluster ??= new TourCluster(this.#deps));
     this.#state = "running";
@@ -77,6 +88,7 @@ export class Tour {
       const { injectsFault, run } = tourSteps[next]!;
       if (injectsFault && isConfirmed !== true) this.#question = questionFor(await this.#deps.status());
       if (this.#question === null) this.#results.push(await run(cluster));
+      if (this.#results.length === tourSteps.length) await this.#claim?.release();
     }, (problem) => {
       if (cluster.ending.isOver) return;
       this.#notice = problem;
@@ -93,13 +105,21 @@ export class Tour {
     cluster.ending.end();
     this.#cluster = undefined;
     this.#state = "ending";
-    this.#enqueue(() => cluster.heal().finally(() => this.#deleteTable()), (problem) => {
+    const cleanUp = () => cluster.heal().finally(() => this.#deleteTable()).finally(() => this.#claim?.release());
+    this.#enqueue(cleanUp, (problem) => {
       this.#state = "idle";
       this.#results = [];
       this.#question = null;
       this.#notice = problem === null ? notice : `The cleanup is not complete, and will continue. ${problem}`;
     });
     return this.view();
+  }
+
+  /** Ends a tour in progress, and resolves when it has cleaned up. */
+  async endAndWait(notice: string): Promise<void> {
+    if (this.#state === "idle") return;
+    this.end(notice);
+    await this.#work;
   }
 
   /** Deletes a table that an earlier tour has left, if the status lists one. */

@@ -3,7 +3,7 @@
 import { describeFault } from "@azimuth/faults/fault-names.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
 import type { EndedFault, Interruption } from "@azimuth/operator/agent-commands.ts";
-import { mergeEnded } from "@azimuth/operator/merge-ended.ts";
+import { mergeEnded } from "@azimuth/operator/agents/merge-ended.ts";
 import type { LoggedFault } from "../../evidence/logged-fault.ts";
 import { describeStepFault } from "../../spec/drill.ts";
 

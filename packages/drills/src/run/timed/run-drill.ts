@@ -64,6 +64,8 @@ export interface RunningDrill {
   readonly liveReport?: () => LiveReport | undefined;
   /** Adds an ended fault that no host agent lists, such as a surge of load. */
   readonly addFault?: FaultLog["add"];
+  /** Lets the drill run on, but leaves it without a verdict for this reason. */
+  readonly withholdVerdict?: (reason: string) => void;
   /** Returns the history, once there is a verdict. */
   readonly history?: () => History | undefined;
   /** Returns the lines of the history's file, once there is a verdict. */
@@ -116,6 +118,7 @@ export function startDrill(deps: DrillDeps, drill: Drill, options: DrillOptions 
     stepTimes: run.stepTimes,
     liveReport: () => run.liveReport(),
     addFault: (fault) => run.addFault(fault),
+    withholdVerdict: (reason) => void (run.withheldBecause ??= reason),
     history: () => run.history,
     historyLines: () => run.historyLines(),
     async stop() {
@@ -155,6 +158,7 @@ class DrillRun {
   #machine: MachineWatch | undefined;
   #hasRegions = false;
   script: RunningLoad | undefined;
+  withheldBecause: string | undefined;
   history: History | undefined;
   readonly seed: number;
 
@@ -210,6 +214,7 @@ class DrillRun {
       await this.#heal();
     }
     times.ended = clock.wallNow();
+    why ??= this.withheldBecause;
     const hasOwnReason = why !== undefined;
     why ??= this.#stopReason;
     this.#enter("judging", "Waiting for the last responses, and checking the results.");
@@ -408,7 +413,7 @@ class DrillRun {
   }
 
   get #stopReason(): string | undefined {
-    return this.ending.isOver ? this.#injectionError ?? stoppedText : undefined;
+    return this.ending.isOver ? this.#injectionError ?? stoppedText : this.#deps.claim?.loss;
   }
 
   get #startCommand(): DrillDeps["startApplication"] {
@@ -505,6 +510,8 @@ class DrillRun {
     if (readCpu && this.#service === undefined) this.#machine = new MachineWatch(clock, readCpu, () => {});
     let [reported, reportedUsers] = [0, this.#service?.evidence.requests.length];
     const ticking = clock.every(progressEveryMs, () => {
+      const loss = this.#deps.claim?.loss;
+      if (loss !== undefined && !this.ending.isOver) this.#abort(loss);
       void this.#faults.poll().then(() => this.#service?.followFaults(this.#faults.activeOthers));
       const calls = callsOf(inferRetries(this.#traffic.requests.slice(reported)));
       reported = this.#traffic.requests.length;

@@ -1,5 +1,5 @@
 // Combines the host agents' records of ended faults. One fault can affect the processes of several agents.
-import type { EndedFault } from "./agent-commands.ts";
+import type { EndedFault } from "../agent-commands.ts";
 
 /**
  * Merges the agents' parts of one fault, which have the same id and overlap in time. A fault that gets a new duration

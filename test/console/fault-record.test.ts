@@ -1,0 +1,116 @@
+// Tests the record of faults and the claim on a cluster, from a drill to two host agents with fake processes, on a
+// manual clock. The second agent's clock is an hour ahead.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { setImmediate as turn } from "node:timers/promises";
+import { depsOfCluster, withClaim } from "@azimuth/drills/run/cluster-deps.ts";
+import type { DrillDeps } from "@azimuth/drills/run/drill-deps.ts";
+import { startDrill } from "@azimuth/drills/run/timed/run-drill.ts";
+import type { Drill } from "@azimuth/drills/spec/drill.ts";
+import { silentLogger } from "@azimuth/foundation/logger.ts";
+import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
+import { createSeededRandom } from "@azimuth/foundation/random.ts";
+import { createHostAgent } from "@azimuth/host-agent/host-agent.ts";
+import { askAgents } from "@azimuth/operator/ask-agents.ts";
+import { Claim, claimLeaseMs } from "@azimuth/operator/agents/claim.ts";
+import type { FetchJson } from "@azimuth/operator/http.ts";
+import { createFakeProcesses, specOf } from "../../services/host-agent/test/fake-processes.ts";
+
+async function setUp() {
+  const clock = new ManualClock();
+  const changedClock = (changes: Partial<DrillDeps["clock"]>): DrillDeps["clock"] => new Proxy(clock, {
+    get: (_, name) => Reflect.get(changes, name) ?? Reflect.get(clock, name).bind(clock),
+  });
+  const fetchJson: FetchJson = async (url, { method = "GET", body }) => {
+    const { port, pathname: path } = new URL(url);
+    return { kind: "reply", status: 200, body: {}, ...await agents[Number(port) - 1]?.handler({ method, path, headers: {}, body }) };
+  };
+  const agents = [clock, changedClock({ wallNow: () => clock.wallNow() + 3_600_000 })].map((own, at) => createHostAgent(
+    { clock: own, log: silentLogger, processes: createFakeProcesses(), fetchJson },
+    { name: "a", run: "1", specs: [specOf(`node-${at + 1}`, "az-1")], stopLimitMs: 100, restartDelayMs: 10, shutdownOrder: [] }, () => {}));
+  for (const agent of agents) await agent.startAll();
+  const cluster = { cluster: "test", nodes: [], routers: [], agents: ["agent:1", "agent:2"], timeoutMs: 100 };
+  const service = { endpoint: "http://cluster", region: "us-east-1", credentials: { accessKeyId: "a", secretAccessKey: "b" } };
+  const deps = depsOfCluster({ clock, fetchJson, random: createSeededRandom("1"), runCommand: undefined }, cluster, service);
+  const post = (path: string, body: object) => askAgents(fetchJson, cluster, { method: "POST", path, body });
+  const pass = async (ms: number): Promise<void> => {
+    for (let passed = 0; passed < ms; passed += 50) await turn().then(() => clock.advance(50));
+  };
+  /** The steps begin at 1,050 ms, and each action is sent at its time. */
+  const run = async (steps: Drill["steps"], ...actions: readonly (readonly [atMs: number, path: string, body: object])[]) => {
+    for (const [atMs, path, body] of actions) clock.after(atMs, () => void post(path, body));
+    const running =
+      startDrill(deps, { name: "a", description: "", load: undefined, steadyMs: 1_000, recoveryMs: 9_000, steps, assertions: [] });
+    await pass(90_000);
+    return { ...await running.verdict, logged: running.history?.()?.faults ?? [] };
+  };
+  return { deps, post, pass, run, changedClock, ids: async () => (await deps.listFaults()).map(({ id }) => id) };
+}
+
+const kill = { atMs: 0, fault: { kind: "kill", target: "az-1", forMs: 10_000 } } as const;
+/** The reason of a drill with which nothing has interfered, because this cluster has no router. */
+const undisturbed = /^No router returned/;
+
+test("a fault that someone heals has its true duration, and its drill has no verdict", async () => {
+  const { faults, outcome, why } = await (await setUp()).run([kill], [3_050, "/heal", {}]);
+  assert.deepEqual([outcome, faults.map(({ fault, began, ended }) => [fault, ended - began])],
+    ["none", [["az-1 is killed for 2 s", 2_000]]]);
+  assert.equal(why, 'The fault "az-1 is killed" ended early: someone healed it after 2 s.');
+});
+
+test("a fault also ends early if someone starts one of its processes, or replaces it", async () => {
+  assert.match((await (await setUp()).run([kill], [3_050, "/start", { target: "node-2" }])).why ?? "", /someone started .* after 2 s/);
+  assert.match((await (await setUp()).run([kill], [3_050, "/faults", { ...kill.fault, forMs: 1 }])).why ?? "", /injected it again/);
+});
+
+test("neither the drill's own steps nor a heal without a fault interfere with it", async () => {
+  const restart = { atMs: 2_000, fault: { kind: "restart", target: "node-2" } } as const;
+  for (const second of [restart, { ...kill, atMs: 2_000 }, { ...kill, atMs: undefined }]) {
+    const { why, faults } = await (await setUp()).run([kill, second], [500, "/heal", {}]);
+    assert.match(why ?? "", undisturbed);
+    assert.equal(faults.length, 2);
+  }
+});
+
+test("a fault by hand leaves a drill with steps without a verdict, even if it repeats a step", async () => {
+  const { why } = await (await setUp()).run([kill], [15_000, "/faults", { ...kill.fault, forMs: 100 }]);
+  assert.match(why ?? "", /not part of the drill: az-1 is killed/);
+});
+
+test("faults by hand have their true times, also if no poll saw them", async () => {
+  const { logged, times, why } = await (await setUp()).run([],
+    [2_200, "/faults", { kind: "pause", target: "node-2", forMs: 300 }], [3_300, "/kill", { target: "az-1" }], [7_600, "/heal", {}]);
+  assert.match(why ?? "", undisturbed);
+  assert.deepEqual(logged.map(({ began, injectedAt = 0, ended }) => [began, injectedAt, ended].map((at) => at - times.began)),
+    [[2_200, 2_200, 2_500], [3_300, 3_300, 7_600]]);
+});
+
+test("exactly one of two simultaneous claims succeeds, and it lasts with its faults until it is released", async () => {
+  const { deps, pass, ids } = await setUp();
+  const [first, second] = await Promise.all([Claim.take(deps, "the first"), Claim.take(deps, "the second")]);
+  assert.ok(typeof first !== "string");
+  assert.match(String(second), /in use by the first/);
+  await withClaim(deps, first).inject({ kind: "kill", target: "az-1" });
+  await pass(3 * claimLeaseMs);
+  assert.deepEqual([await Claim.take(deps, "the third"), await ids()], [second, ["kill az-1"]]);
+  await first.release();
+  assert.deepEqual([typeof await Claim.take(deps, "the third"), await ids()], ["object", []]);
+});
+
+test("a suspended holder loses its claim and its faults, and does not affect the next one when it continues", async () => {
+  const { deps, post, pass, ids, changedClock } = await setUp();
+  const claim = await Claim.take({ ...deps, clock: changedClock({ every: () => ({ cancel() {} }) }) }, "the first") as Claim;
+  const suspended = withClaim(deps, claim);
+  await suspended.inject({ kind: "kill", target: "node-1" });
+  await post("/pause", { target: "node-2" });
+  await pass(claimLeaseMs);
+  assert.equal(typeof await Claim.take(deps, "the second"), "object");
+  await suspended.heal();
+  assert.match((await suspended.inject(kill.fault)).problems.join(), /has expired.*in use by the second/);
+  assert.equal((await suspended.fetchJson(deps.service.endpoint, { timeoutMs: 1 })).kind, "unreachable");
+  assert.deepEqual(await ids(), ["pause node-2"]);
+});
+
+test("a malformed claim is rejected", async () => {
+  assert.match((await (await setUp()).post("/claim", { id: "a", holder: 7 })).problems.join(), /A claim needs an "id"/);
+});

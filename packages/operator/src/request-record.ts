@@ -55,6 +55,8 @@ export interface RequestRecord {
    * for indexes, and for more than 100 items.
    */
   readonly keys: readonly string[];
+  /** The partition of each key when the record was read. Absent if one is unknown, and in earlier versions. */
+  readonly partitions?: readonly { readonly table: string; readonly partition: number }[];
   /** The start time on this router's clock, in fractional milliseconds since 1970. */
   readonly began: number;
   readonly ended: number;

@@ -44,6 +44,7 @@ import { createPipeline } from "./pipeline.ts";
 import { createEventualReads } from "./eventual-reads.ts";
 import { ArrivalLog } from "./record/arrival-log.ts";
 import type { ReplicationRecords } from "./record/record-routes.ts";
+import type { PartitionMap } from "./record/item-keys.ts";
 import { Recorder } from "./record/recorder.ts";
 import { RequestTraces } from "./record/request-traces.ts";
 import { withVersionsRecorded } from "./record/versioned-writes.ts";
@@ -167,7 +168,7 @@ export function createRequestRouter(deps: RequestRouterDeps, config: RequestRout
     { clock, dispatcher, requester, follower, faults },
     { readMode: config.reads ?? "real", seed: config.readsSeed ?? 1 },
   );
-  const recorder = createRecorder(deps, config);
+  const recorder = createRecorder(deps, config, follower);
   const shared = { ...cluster, clock, steadyClock: deps.clock, log, random, region, accountId, router: config.name };
   const { authentication: enabled, ownHosts } = config;
   const access = createAccess({ ...deps, ...shared, isEnforced: enabled, ownHosts, buckets: deps.buckets });
@@ -237,9 +238,10 @@ function loadShedderFor(
  */
 function createRecorder(
   { clock, spans, regionLinks }: RequestRouterDeps, { name: router, record: detail = "outline" }: RequestRouterConfig,
+  map: PartitionMap,
 ): Recorder {
   const traces = spans && new RequestTraces(spans);
-  const recorder = new Recorder({ router, region: regionLinks?.local, clock, detail, traces });
+  const recorder = new Recorder({ router, region: regionLinks?.local, clock, detail, traces, map });
   if (detail === "outline") recorder.ask("full", fullDetailAtStartMs);
   return recorder;
 }

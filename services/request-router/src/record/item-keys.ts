@@ -1,10 +1,12 @@
 // Extracts the item keys of a request for the request log (recorder.ts). Keys are stored as compact Latin-1 strings,
 // and converted to JSON only when the log is read.
+import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
 import type { KeyTexts } from "@azimuth/faults/key-filter.ts";
 import { bytesName } from "@azimuth/foundation/bytes.ts";
 import type { KeyAttribute, TableDefinition } from "@azimuth/model/table.ts";
 import type { PointReadCommand, RangeReadCommand, WriteCommand } from "@azimuth/operations/operation.ts";
 import type { Plan } from "@azimuth/operations/plan.ts";
+import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import { decodeKeyAttribute } from "@azimuth/storage/keys/item-key.ts";
 import { tokenBytes } from "@azimuth/storage/keys/token-bytes.ts";
 
@@ -60,6 +62,21 @@ export function keyText(
     members.push(memberText(sort, decodeKeyAttribute(sort.type, key, first.end, "final").value));
   }
   return `{${members.sort().join(",")}}`;
+}
+
+export type PartitionMap = Pick<MapFollower, "partitionFor">;
+
+/** Returns the partition of each key; undefined if there are no keys, or if the map lacks one. */
+export function locateKeys(
+  keys: readonly RecordedKey[], tables: readonly TableDefinition[], map: PartitionMap,
+): RequestRecord["partitions"] {
+  const places = keys.flatMap(({ tableId, bytes }) => {
+    const key = Buffer.from(bytes, "latin1");
+    const table = tables.find((each) => each.tableId === tableId);
+    const found = table && map.partitionFor(tableId, key.toString("hex", 0, tokenBytes), key);
+    return found ? [{ table: table.name, partition: found.partition }] : [];
+  });
+  return keys.length > 0 && places.length === keys.length ? places : undefined;
 }
 
 /** Returns a key's values as text: a string as it is, a number in digits, binary in base64. */

@@ -13,7 +13,7 @@ import type { BriefRequests, RecordDetail, RecordedRequests, RequestRecord } fro
 import type { HttpResponse } from "@azimuth/aws-protocol/http-response.ts";
 import type { RouterRequest } from "@azimuth/aws-protocol/router-request.ts";
 import { hotKeysIn, isThrottling } from "./hot-keys.ts";
-import { keyText } from "./item-keys.ts";
+import { keyText, locateKeys, type PartitionMap } from "./item-keys.ts";
 import { describeRequest, isFirstSuccess, toRecordedRequest, type RecordedRequest } from "./recorded-request.ts";
 import type { RequestState } from "./request-state.ts";
 import { RequestRing } from "./request-ring.ts";
@@ -27,6 +27,8 @@ export interface RecorderOptions {
   /** The default level of detail. */
   readonly detail: RecordDetail;
   readonly limits?: RecordLimits;
+  /** Absent: records name no partitions. */
+  readonly map?: PartitionMap;
   /** Absent: requests are not traced. */
   readonly traces?: RequestTraces | undefined;
 }
@@ -195,9 +197,10 @@ export class Recorder {
   }
 
   #describe(recorded: RecordedRequest, number: number): RequestRecord {
-    const { region } = this.#options;
+    const { region, map } = this.#options;
     const record = describeRequest(recorded, number, this.#startedAt);
-    return region === undefined ? record : { ...record, region };
+    const partitions = map && locateKeys(recorded.keys, recorded.planned, map);
+    return Object.assign(record, partitions && { partitions }, region !== undefined && { region });
   }
 
   #wallOffset(): number {

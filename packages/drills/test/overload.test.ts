@@ -1,8 +1,9 @@
 // Tests when a drill's verdict notes that the machine was overloaded.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import type { LoggedFault } from "../src/evidence/logged-fault.ts";
 import { callsOf } from "../src/evidence/traffic/calls.ts";
-import { describeOverload } from "../src/measure/overload.ts";
+import { describeOverload, findStarvedCalls, measureMachine } from "../src/measure/overload.ts";
 import { OwnDelay } from "../src/measure/own-delay.ts";
 import { key, request, start } from "./fixtures.ts";
 
@@ -32,6 +33,28 @@ test("a machine is overloaded when calls fail or are slow before the first fault
   const slow = (number: number) => ({ began: start + number, ended: start + number + 600 });
   assert.match(overload((number) => (number < 10 ? slow(number) : {})) ?? "", /a quarter of the calls took 600 ms or more/);
   assert.equal(overload((number) => (number < 10 ? {} : slow(1_000 + number))), undefined);
+});
+
+const seconds = (from: number, to: number) => ({ began: start + from * 1_000, ended: start + to * 1_000 });
+const times = { ...seconds(0, 30), faultsBegan: start, faultsEnded: start };
+
+test("busy CPUs and stalls get a note only if they last", () => {
+  assert.equal(measureMachine({ times, overloads: [seconds(5, 10)], stalls: [seconds(5, 6), seconds(31, 40)] }).note, undefined);
+  assert.match(measureMachine({ times, overloads: [seconds(5, 25)] }).note ?? "", /unreliable: its CPUs were fully busy for 20 s\.$/);
+  assert.match(measureMachine({ times, stalls: [seconds(5, 7)] }).note ?? "", /unreliable: the drill's process was stalled for 2 s\.$/);
+});
+
+test("a slow machine explains a timeout during the loss of one zone, even if other nodes seem paused", () => {
+  const lost = (target: string, period = seconds(5, 25)): LoggedFault =>
+    ({ fault: "", spec: { kind: "kill", target }, processes: [], ...period, until: period.ended });
+  const silent = (to: number): LoggedFault =>
+    ({ ...lost("node-2", seconds(6, to)), outside: { cause: "no-response", hasRestarted: false, hasEnded: true } });
+  const isExplained = (others: readonly LoggedFault[], busy = seconds(0, 30), call = seconds(6, 11)) => findStarvedCalls(
+    callsOf([request(0, "GetItem", key(), { ...call, status: 500 })]), [lost("az-1"), ...others],
+    measureMachine({ times, overloads: [busy] })).length === 1;
+  assert.deepEqual([[], [silent(10)], [silent(25)], [lost("az-2")]].map((others) => isExplained(others)), [true, true, false, false]);
+  assert.equal(isExplained([], seconds(5, 7)), false);
+  assert.equal(isExplained([], seconds(0, 30), seconds(6, 6.01)), false);
 });
 
 test("overlapping delays count once, and explain a request by their share of it or by their aftermath", () => {

@@ -39,6 +39,8 @@ export class MachineWatch {
   #longestStallMs = 0;
   /** The seconds in which the CPUs were busy. */
   readonly overloads: Overload[] = [];
+  /** The periods in which this process was stalled. */
+  readonly stalls: Overload[] = [];
 
   /** `onLate` is told by how much each tick was late. */
   constructor(clock: Clock, readCpu: () => CpuTimes, onLate: (ms: number) => void) {
@@ -58,6 +60,7 @@ export class MachineWatch {
       last = clock.now();
       onLate(lateMs);
       if (lateMs < stallMsMin) return;
+      this.stalls.push({ began: clock.wallNow() - lateMs, ended: clock.wallNow() });
       this.#stalledMs += lateMs;
       this.#longestStallMs = Math.max(this.#longestStallMs, lateMs);
     });

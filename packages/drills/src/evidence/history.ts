@@ -50,6 +50,8 @@ export interface DrillRecord {
   readonly limitedBy?: NoVerdict["limitedBy"];
   /** The seconds in which the CPUs were fully busy. With a service, its record has them instead. */
   readonly overloads?: readonly Timed[] | undefined;
+  /** The periods in which the process of a drill without a service was stalled. */
+  readonly stalls?: readonly Timed[] | undefined;
   /** Present if the drill has a service. */
   readonly service?: ServiceRecord | undefined;
   /** Present if the drill has measures. */

@@ -22,7 +22,7 @@ import {
   describeOutsideLimits, effectsOf, endpointDownNote, findEndpointOutages, gapsOfVanishedRouters, isEnvironment,
   isUndecided, longestSilenceIn, placeFaults,
 } from "../measure/outside-faults.ts";
-import { describeOverload } from "../measure/overload.ts";
+import { describeOverload, measureMachine } from "../measure/overload.ts";
 import { findRegionOutages, type RegionOutage } from "../measure/regions/region-outages.ts";
 import { RegionalTables } from "../measure/regions/regional-tables.ts";
 import { measureResilience } from "../measure/resilience/resilience.ts";
@@ -110,7 +110,7 @@ export function buildVerdict(history: History): DrillVerdict {
     ...assertions.map(checkOf), ...noVerdict(examination.overload, "machine"),
     ...guarantees.map(({ result }): Check => ({ result: result === "violated" ? "failed" : "passed" })),
   ], drill.template === undefined ? "" : " --skip NAME leaves out an action or an alarm.");
-  const overload = hasFailedAssertion ? describeOverload(calls, times.faultsBegan) : undefined;
+  const overload = (hasFailedAssertion && describeOverload(calls, times.faultsBegan)) || measureMachine(run).note;
   const problems = users && decision.outcome === "failed" ? findProblems(users, results, found) : [];
   const missingEvidence = decision.outcome === "none" ? undefined : findMissingEvidence(run, calls);
   return {
@@ -203,7 +203,7 @@ const unexamined: Examination =
 
 function examine(
   { drill, log, layout, descriptions, undescribed, faults, audit, application, alarms = [], untestedActions = [],
-    service, overloads, observed }: History,
+    service, overloads, stalls, observed }: History,
   { readBack, regional, regionOutages, users, tolerate }: Recorded,
   seen: Pick<Evidence, "calls" | "stats" | "resilience" | "times" | "unrecorded">,
 ): Examination {
@@ -236,11 +236,12 @@ function examine(
     ...findingEvidenceOf(watched, traffic, kept), tolerate,
   };
   const assertions = application === null ? [] : [checkExit(application, drill.mayExit === true, seen.times)];
+  const machine = measureMachine({ overloads, stalls, times: seen.times });
   const dropped: string[] = [];
   for (const assertion of drill.assertions) {
     if (isAlarmAssertion(assertion) || isUserAssertion(assertion) || isBound(assertion)) continue;
     const isCustom = users !== undefined && isCustomAssertion(assertion);
-    const judged = judgeCallAssertion(assertion, evidence, { drill, faults, overloads, log });
+    const judged = judgeCallAssertion(assertion, evidence, { drill, faults, log, machine });
     assertions.push({ ...judged.result, ...(isCustom && { isCustom }) });
     if (judged.dropped !== undefined) dropped.push(judged.dropped);
   }
@@ -260,7 +261,7 @@ function examine(
   return {
     findings: withExamples(evidence.findings), warnings: withExamples(evidence.warnings), assertions,
     guarantees: [...checkGuarantees(segments, traffic.clockErrorMs), ...regions?.guarantees ?? []],
-    regions: regions?.summary, overload: describeDroppedOfCalls(dropped),
+    regions: regions?.summary, overload: describeDroppedOfCalls(dropped, machine),
     boundEvidence: { ofCalls: evidence, ofUsers: users?.userEvidence, hasOwnRequests: !!observed?.requests },
     touched: faults.map((fault) => countTouched(fault, effects)),
     untested: [findUncheckedPeriod(seen.calls.filter(reachedRouter), watched, seen.times) ?? []].flat(),

@@ -5,7 +5,7 @@ import { untested, type AssertionResult } from "../evidence/assertion-result.ts"
 import type { History } from "../evidence/history.ts";
 import type { Call } from "../evidence/traffic/calls.ts";
 import { computeCallStats } from "../measure/calls/call-stats.ts";
-import { findStarvedCalls, type UserOverload } from "../measure/overload.ts";
+import { findStarvedCalls, type SlowMachine, type UserOverload } from "../measure/overload.ts";
 import { durationOf } from "../measure/raised-latency.ts";
 import { findAbsentInstances } from "../measure/users/absent-instances.ts";
 import { countsUnderOverload } from "../rules/apply-rules.ts";
@@ -48,13 +48,13 @@ export function judgeAssertion(
 /** Does the same for an assertion about the DynamoDB calls of a drill without a service. */
 export function judgeCallAssertion(
   assertion: Parameters<typeof checkAssertion>[0], evidence: Evidence,
-  { drill, faults, overloads = [], log }: Pick<History, "drill" | "faults" | "overloads" | "log">,
+  { drill, faults, log, machine }: Pick<History, "drill" | "faults" | "log"> & { readonly machine: SlowMachine },
 ): JudgedAssertion {
   const [result, { times, resilience }] = [checkAssertion(assertion, evidence), evidence];
   // An application may have overloaded the machine with its own backlog.
   const isOwnLoad = drill.load === undefined && resilience.backlog?.hasDelayedRecovery === true;
-  if (result.result !== "failed" || overloads.length === 0 || isOwnLoad) return { result };
-  const starved = new Set(findStarvedCalls(evidence.calls, faults, overloads));
+  if (result.result !== "failed" || machine.periods.length === 0 || isOwnLoad) return { result };
+  const starved = new Set(findStarvedCalls(evidence.calls, faults, machine));
   const calls = evidence.calls.map((call) =>
     (starved.has(call) && call.ended >= times.faultsBegan ? answeredAtOnce(call) : call));
   // Both sides are measured alike, so that only the changed calls can make the difference.
@@ -80,9 +80,9 @@ export function describeDropped(judged: readonly JudgedAssertion[], { clause }: 
     : `Users failed, but the machine was overloaded: ${clause}. Not judged: ${dropped.join("; ")}.`;
 }
 
-export function describeDroppedOfCalls(dropped: readonly string[]): string | undefined {
+export function describeDroppedOfCalls(dropped: readonly string[], { clause }: SlowMachine): string | undefined {
   return dropped.length === 0 ? undefined
-    : `The machine was overloaded: calls were slow while its CPUs were fully busy. Not judged: ${dropped.join("; ")}.`;
+    : `The machine was overloaded: calls were slow while ${clause}. Not judged: ${dropped.join("; ")}.`;
 }
 
 /** Names the machine as the limit of a drill that has not passed, if the overload may be the reason. */

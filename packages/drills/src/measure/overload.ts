@@ -8,14 +8,16 @@ import { percentileOf } from "@azimuth/runs/measures/percentile.ts";
 import type { RelayedCall, UserRequest } from "@azimuth/zonal-service/evidence.ts";
 import { busyPercentMax, type MachineLoad } from "@azimuth/zonal-service/machine-load.ts";
 import type { DrillTimes, Timed } from "../evidence/drill-times.ts";
+import type { History } from "../evidence/history.ts";
 import type { LoggedFault } from "../evidence/logged-fault.ts";
 import type { NoVerdict } from "../evidence/no-verdict.ts";
 import type { ServiceRecord } from "../evidence/service-record.ts";
 import { isFailure, isThrottled, type Call } from "../evidence/traffic/calls.ts";
 import { injectedEffect } from "../spec/legacy-names.ts";
 import {
-  aftermathMs, overloadCallsMin, overloadPercentMin, overloadPercentile, overloadSlowCallsMin, overloadSlowShareMax,
-  quietMs, slowFactor, slowMs, stallMsMax, stalledPercentMax, starvedStartSecondsMin, unsentMin, unsentPercentMax,
+  aftermathMs, busyTimePercentMax, overloadCallsMin, overloadPercentMin, overloadPercentile, overloadSlowCallsMin,
+  overloadSlowShareMax, quietMs, slowFactor, slowMs, stallMsMax, stalledPercentMax, starvedPercentMin,
+  starvedProcessMsMax, starvedStartSecondsMin, unsentMin, unsentPercentMax,
 } from "../spec/thresholds.ts";
 import { findSlowCalls, OwnDelay } from "./own-delay.ts";
 import { durationOf } from "./raised-latency.ts";
@@ -26,10 +28,12 @@ import type { Cause } from "./users/users-summary.ts";
 const waitingCauses: readonly Cause[] = ["queue", "no response", "unknown", "machine"];
 const callCauses: readonly Cause[] = ["slow calls", "failed calls"];
 
+export const overloadNoteStart = "The machine was overloaded, so";
+
 /** Returns a note, or undefined if the machine was not overloaded. `faultsBegan` is the start of the first fault. */
 export function describeOverload(calls: readonly Call[], faultsBegan: number): string | undefined {
   const reason = findOverload(calls, faultsBegan);
-  return reason && `The machine was overloaded, so the result is unreliable: ${reason}.`;
+  return reason && `${overloadNoteStart} the result is unreliable: ${reason}.`;
 }
 
 /** Returns the reason if the calls of the steady state show that no fault could prove anything. */
@@ -77,16 +81,52 @@ function wasShed(request: RequestRecord): boolean {
   return error === "ThrottlingException" && injectedEffect(request) === null && !/throttlingReasons/i.test(output);
 }
 
-/** Returns the calls that no fault explains, and that were answered or shed while the CPUs were fully busy. */
+/** The time in which the machine did not keep up with a drill that has no service. */
+export interface SlowMachine {
+  readonly periods: readonly Timed[];
+  /** For example "its CPUs were fully busy for 20 s". */
+  readonly clause: string;
+  /** Present if that was long enough to distort the drill's times. */
+  readonly note: string | undefined;
+}
+
+export function measureMachine(
+  { overloads = [], stalls = [], times }: Pick<History, "overloads" | "stalls" | "times">,
+): SlowMachine {
+  const [busy, stalled] = [new OwnDelay(overloads), new OwnDelay(stalls)];
+  const isStalled = stalled.percentIn(times) > stalledPercentMax ||
+    stalls.some((stall) => stall.began < times.ended && durationOf(stall) > stallMsMax);
+  const clause = [
+    ...(busy.msIn(times) > 0 || !isStalled ? [`its CPUs were fully busy for ${durationText(busy.msIn(times))}`] : []),
+    ...(isStalled ? [`the drill's process was stalled for ${durationText(stalled.msIn(times))}`] : []),
+  ].join(", and ");
+  const isSevere = isStalled || (busy.percentIn(times) > busyTimePercentMax && busy.msIn(times) > aftermathMs);
+  return {
+    clause, periods: isStalled ? [...overloads, ...stalls] : overloads,
+    note: isSevere ? `${overloadNoteStart} the measured times are unreliable: ${clause}.` : undefined,
+  };
+}
+
+/** Returns the calls that a slow machine explains, and no fault does. */
 export function findStarvedCalls(
-  calls: readonly Call[], faults: readonly LoggedFault[], overloads: readonly Timed[],
+  calls: readonly Call[], all: readonly LoggedFault[], { periods }: SlowMachine,
 ): readonly Call[] {
   // The calls that have queued up in a busy second end after it.
-  const busy = new Spans(overloads.map(({ began, ended }) => ({ began, ended: ended + quietMs })));
-  const faulty = new Spans(faults.filter((fault) => !slowsOneZone(fault, faults))
-    .flatMap((fault) => explainedSpansOf(fault, faults)));
-  return calls.filter((call) => busy.countOverlapping(call) > 0 && faulty.countOverlapping(call) === 0 &&
-    call.attempts.every((each) => injectedEffect(each) === null && (!isFailure(each) || wasShed(each))));
+  const busy = new OwnDelay(periods.map(({ began, ended }) => ({ began, ended: ended + quietMs })));
+  const isStarved = (span: Timed): boolean => busy.percentIn(span) >= starvedPercentMin;
+  // A process that waits for a CPU looks like one that was paused from outside.
+  const faults = all.filter((fault) => !(fault.outside?.cause === "no-response" && !fault.outside.hasRestarted &&
+    durationOf(fault) <= starvedProcessMsMax && isStarved(fault)));
+  const spansOf = (some: readonly LoggedFault[]): Spans => new Spans(
+    some.filter((fault) => !slowsOneZone(fault, faults)).flatMap((fault) => explainedSpansOf(fault, faults)));
+  const [faulty, unmasked] = [spansOf(faults), spansOf(faults.filter((fault) => !keepsQuorum(fault, faults)))];
+  const wasDelayed = (call: Call): boolean => busy.msIn(call) > 0 && faulty.countOverlapping(call) === 0 &&
+    call.attempts.every((each) => !isFailure(each) || wasShed(each));
+  // The cluster hides the loss of one zone, unless it lacks the CPU time for the failover and the catch-up.
+  const hasWaited = (call: Call): boolean => isStarved(call) && unmasked.countOverlapping(call) === 0 &&
+    call.attempts.some((each) => durationOf(each) >= slowMs || wasShed(each));
+  return calls.filter((call) =>
+    call.attempts.every((each) => injectedEffect(each) === null) && (wasDelayed(call) || hasWaited(call)));
 }
 
 export interface UserOverload {

@@ -39,6 +39,18 @@ export const raisedP90Factor = 1.5;
 
 /** A shorter time without a successful response is a slow request, not an outage. */
 export const outageMsMin = 250;
+/** A series of failures is an outage if random errors would give a run such a series less often than this. */
+export const outageChanceMax = 0.002;
+/** Up to this chance, it may still have been one. */
+export const doubtfulOutageChanceMax = 0.05;
+/** The rate of random errors is estimated from the calls during the series, and this many on one side of it. */
+export const outageNeighbours = [4, 20];
+/** Fewer failures in a row may come from a rate of errors that is too low to estimate. */
+export const outageAttemptsMin = 3;
+/** A pause between two failed calls does not count if it would be a larger share of the outage. */
+export const outageIdleShareMax = 2 / 3;
+/** The calls in this first and last share of an outage do not show what it affected. */
+export const outageEdgeShare = 0.2;
 /** This long without a failed or slow call counts as recovered. */
 export const quietMs = 1_000;
 /** Users must also have sent this many requests without a failure, because a few may succeed by chance. */
@@ -87,6 +99,12 @@ export const overloadPercentile = 75;
 export const overloadSlowShareMax = 0.1;
 /** Fewer slow calls may be those of one pause. */
 export const overloadSlowCallsMin = 10;
+/** CPUs that are fully busy for a larger share of a drill distort its times. A restart alone takes less. */
+export const busyTimePercentMax = 50;
+/** A slow machine explains a failed call or a silent process only if it covers this share of their time. */
+export const starvedPercentMin = 80;
+/** A process that is silent for longer has not merely waited for a CPU. */
+export const starvedProcessMsMax = 10_000;
 /** A load balancer that is stalled for a larger share of the time distorts the users' latency. */
 export const stalledPercentMax = 20;
 /** One longer stall of the load balancer can make users time out. */
@@ -211,6 +229,13 @@ export const staleMsMax = 2_000;
 export const counterStepsMin = 8;
 /** A counter moves in one direction in this share of its changes. */
 export const sameDirectionShare = 0.9;
+/** A write that is computed from a read usually follows it within this time. */
+export const readToWriteMsMax = 2_000;
+/** A client needs no read for a number if this many of its overwrites have none, and this share of them. */
+export const unreadWritesMin = 3;
+export const unreadShareMin = 0.15;
+/** Numbers come from the client's own sequence if they grow across this many changes of the item. */
+export const sequenceStepsMin = 10;
 /** The fewest consecutive attempts that count as a retry loop. An SDK gives up earlier. */
 export const loopAttemptsMin = 8;
 /** The longest median pause that counts as no backoff. An SDK's fourth pause averages 100 ms. */

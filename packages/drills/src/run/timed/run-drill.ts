@@ -240,6 +240,7 @@ class DrillRun {
       isStopped, unanswered: this.#unanswered, overloads: this.#machine?.overloads,
       isOpenEnded: this.#options.meanwhile !== undefined, needsFault: this.#options.needsFault,
       hasLostConsole: this.#faults.hasLostConsole, events: this.events, notes: this.#notes, alarms,
+      stalls: this.#machine?.stalls,
       untestedActions: this.#untestedActions, capacity, ...await this.#auditLoad(load, times.began, why),
       times: {
         began: times.began, faultsBegan: Math.min(times.faultsBegan, now),

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { detectFindings } from "../src/rules/detectors/detect-findings.ts";
+import { findLostUpdates } from "../src/rules/detectors/lost-update.ts";
 import type { FindingType } from "../src/spec/ignore-rules.ts";
 import type { Traffic } from "../src/evidence/traffic/traffic.ts";
 import { item, key, lostThenRepeated, put, request, start, traffic } from "./fixtures.ts";
@@ -192,6 +193,15 @@ test("replicas that look like one client lose each other's updates, and a cache 
   // Users may have sent these growing values, and the last writer then wins by design.
   assertWarning(ofTwo(417, 433), "lost update", /may have been computed/);
   assertWarning(traffic(race(0, item(400), item(417), item(383))), "lost update", /may have been computed/);
+  // A client that often writes without a read, or numbers its writes across items, does not use what it reads.
+  const unread = times(5, (at) => write(at * 100, item(at === 4 ? 400 : (at * 37) % 50)));
+  const inTurns = (amountAt: (at: number) => number) => times(30, (at) => {
+    const id = { S: `other-${at % 3}` };
+    return [request(at * 20, "GetItem", key(id.S)), write(at * 20 + 10, item(amountAt(at), { id }))];
+  });
+  const overwrite = race(900, item(400), item(417), item(433));
+  const levelsAfter = (earlier: Parameters<typeof traffic>) => findLostUpdates(traffic(...earlier, overwrite)).map(({ level }) => level);
+  assert.deepEqual([unread, inTurns((at) => at * 3), inTurns((at) => (at % 3) * 100 + at)].map(levelsAfter), [[], [], ["warning"]]);
   const cached = (rate: string, expires: number) => ({ id: { S: "a" }, rate: { S: rate }, expires: { N: String(start + expires) } });
   acquitted(
     traffic(race(0, cached("1.1", 0), cached("1.2", 500), cached("1.3", 510))),

@@ -8,6 +8,8 @@
 // - A counter takes the same step from the same value in both writes, or a number that only ever grows or shrinks is
 //   set back by the client that read it later. Growth alone is no sign, because users may send growing values.
 // - A whole item is put back with an attribute as it was read, although the other write had changed it.
+//
+// Any other overwritten number gives a warning, unless its writer shows that it needs no read (unread-values.ts).
 import type { AttributeValue, Item } from "@azimuth/model/attribute-value.ts";
 import { decodeItem } from "@azimuth/model/item-codec.ts";
 import { keyNames } from "@azimuth/model/key.ts";
@@ -24,6 +26,7 @@ import type { Finding } from "../../measure/findings/finding.ts";
 import { keyText, showOtherCall, showRequest, timeText } from "../../measure/findings/show-request.ts";
 import type { Tolerate } from "../../measure/tolerances.ts";
 import { counterStepsMin, lookBackCount, sameDirectionShare, staleMsMax } from "../../spec/thresholds.ts";
+import { findUnreadValues, type IsUnread } from "./unread-values.ts";
 
 /**
  * A write without a condition that would detect a change, with the latest reads of its item before it, newest first.
@@ -35,13 +38,21 @@ interface BlindWrite {
   readonly earlier: readonly ItemWrite[];
 }
 
+/** What all writes to a table show about its attributes. */
+interface Patterns {
+  readonly accumulating: ReadonlySet<string>;
+  readonly isUnread: IsUnread;
+}
+
 type Level = Finding["level"];
 
 export function findLostUpdates({ items }: Traffic, tolerate?: Tolerate): readonly Finding[] {
   const blind = [...items.values()].flatMap(blindWritesOf);
+  if (blind.length === 0) return [];
+  const isUnread = findUnreadValues([...items.values()]);
   return [...Map.groupBy(blind, ({ write }) => write.part.table.name).values()].flatMap((ofTable) => {
     const accumulating = accumulatingAttributes(ofTable);
-    return ofTable.flatMap((each) => detect(each, accumulating, tolerate) ?? []);
+    return ofTable.flatMap((each) => detect(each, { accumulating, isUnread }, tolerate) ?? []);
   });
 }
 
@@ -77,7 +88,7 @@ function accumulatingAttributes(writes: readonly BlindWrite[]): ReadonlySet<stri
   }).map(([name]) => name));
 }
 
-function detect(blind: BlindWrite, accumulating: ReadonlySet<string>, tolerate?: Tolerate): Finding | undefined {
+function detect(blind: BlindWrite, patterns: Patterns, tolerate?: Tolerate): Finding | undefined {
   const findings = blind.reads.flatMap((basis, age) => blind.earlier.flatMap((other) => {
     const isConsistent = basis.part.command["consistent"] === true;
     // A write whose response was held back had been applied long before it ended.
@@ -85,7 +96,7 @@ function detect(blind: BlindWrite, accumulating: ReadonlySet<string>, tolerate?:
     if (appliedAt < basis.request.began - (isConsistent ? 0 : staleMsMax)) return [];
     // After an eventually consistent read, only the latest write can be shown to be missing from it.
     if (appliedAt < basis.request.began && other !== blind.earlier[0]) return [];
-    const lost = lostAttributes(blind, basis, other, { isLatestRead: age === 0, accumulating }, tolerate);
+    const lost = lostAttributes(blind, basis, other, { isLatestRead: age === 0, ...patterns }, tolerate);
     const certain = lost.filter(([, level]) => level === "error");
     const names = (certain.length > 0 ? certain : lost).map(([name]) => name).sort();
     return lost.length === 0 ? []
@@ -96,7 +107,7 @@ function detect(blind: BlindWrite, accumulating: ReadonlySet<string>, tolerate?:
 
 function lostAttributes(
   { write, assigned, reads }: BlindWrite, basis: BlindWrite["reads"][number], other: ItemWrite,
-  { isLatestRead, accumulating }: { readonly isLatestRead: boolean; readonly accumulating: ReadonlySet<string> },
+  { isLatestRead, accumulating, isUnread }: Patterns & { readonly isLatestRead: boolean },
   tolerate?: Tolerate,
 ): readonly (readonly [name: string, level: Level])[] {
   const { seen } = basis;
@@ -129,8 +140,10 @@ function lostAttributes(
     const [step, theirStep] = [mine, their].map((value) => amountOf(value) - amountOf(read));
     if (Number.isNaN(step)) return undefined;
     const isCounter = Math.abs(Number(step)) === 1 && Math.abs(Number(theirStep)) === 1;
-    const isComputed = step === theirStep || (hasReadLater && Math.abs(Number(step)) < Math.abs(Number(theirStep)));
-    return isCounter || (accumulating.has(name) && isComputed) || added.includes(name) ? "error" : "warning";
+    if (isCounter || (accumulating.has(name) && step === theirStep) || added.includes(name)) return "error";
+    if (isUnread(write, name)) return undefined;
+    const isSetBack = hasReadLater && Math.abs(Number(step)) < Math.abs(Number(theirStep));
+    return accumulating.has(name) && isSetBack ? "error" : "warning";
   };
   return [...new Set([...theirs.keys(), ...added])].flatMap((name) => {
     const level = levelOf(name);

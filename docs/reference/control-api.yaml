@@ -908,9 +908,21 @@ components:
               items:
                 type: object
                 required: [table, ms]
-                properties: { table: { type: string }, ms: { type: number } }
+                properties:
+                  table: { type: string }
+                  ms: { type: number }
+                  operations:
+                    description: The affected kinds of operation; absent if every call to the table was affected.
+                    type: array
+                    items: { enum: [write, consistent read, read] }
+                  keysPercent: { type: number, description: The affected share of the keys in use; absent for all. }
+                  hasOnlyWaited: { type: boolean, description: Present if all calls succeeded in the end. }
+            doubtfulOutage:
+              description: A longer period without a success, which had too few calls to count as an outage.
+              type: object
+              required: [table, ms]
             writeOutages:
-              description: The outages of writes alone that are at least a second longer; absent if there are none.
+              description: The outages of all writes that outlast those of all calls by a second; absent if there are none.
               type: array
               items:
                 type: object

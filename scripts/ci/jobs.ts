@@ -22,7 +22,7 @@ const scripts: readonly Job[] = [
   { path: "test/compose/check-dynamodb-local.ts", stage: "containers", seconds: 40 },
   { path: "test/compose/check.ts", stage: "containers", seconds: 320 },
   { path: "test/compose/check-firewall.ts", stage: "containers", seconds: 70 },
-  { path: "test/compose/check-console.ts", stage: "containers", seconds: 140 },
+  { path: "test/compose/check-console.ts", stage: "containers", seconds: 190 },
   { path: "test/compose/check-experiments.ts", stage: "containers", seconds: 280 },
 ];
 

@@ -12,23 +12,23 @@ import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import { createClient, createTable } from "../cluster/load.ts";
 import { cases, type Case, type Controls } from "./console/cases.ts";
 import { runCase, untilGreen } from "./console/run-case.ts";
-import { Witness } from "./console/sdk-client.ts";
+import { Witness, witnessTable } from "./console/sdk-client.ts";
 import { withProject } from "./project.ts";
 
 const folder = join(import.meta.dirname, "..", "..");
 const credentials = { accessKeyId: "AKIAAZIMUTHCOMPOSE00", secretAccessKey: "azimuth-compose-secret" };
-const table = "Witness";
 const chosen = chooseCases();
 assert.ok(chosen.length > 0, "No case matches --only.");
+process.env["COMPOSE_FILE"] = `${process.env["COMPOSE_FILE"] ?? "docker-compose.yml"}:test/compose/console/partitions.yml`;
 
 await withProject({ name: "azimuth-console", folder, down: "docker compose down -v -t 5" }, async (project) => {
   const controls: Controls = { ...project, api: (path, body) => callApi(`${project.consoleUrl}/api/${path}`, body) };
   await project.run("docker compose up -d --no-build --wait");
   const client = createClient({ url: `http://127.0.0.1:${project.ports["AZIMUTH_PORT"]}`, ...credentials });
-  await createTable(client, table);
+  await createTable(client, witnessTable);
   await untilGreen(controls);
   const agrees = async (fault: Case): Promise<boolean> => {
-    const { summary, differences } = await runCase(controls, fault, () => new Witness(client, table));
+    const { summary, differences } = await runCase(controls, fault, () => new Witness(client, { isPartial: !!fault.partial }));
     say([`${differences.length === 0 ? "agrees " : "DIFFERS"} ${fault.name}: ${summary}`, ...differences].join("\n  - "));
     return differences.length === 0;
   };
@@ -40,14 +40,14 @@ await withProject({ name: "azimuth-console", folder, down: "docker compose down 
   say(`The console agrees with the client in all ${chosen.length} cases that were run.`);
 });
 
-/** A sample has one fault of the page, one of Docker, and one of the balancer. */
+/** A sample has one fault of the page, one of Docker, one of the balancer, and one partial outage. */
 function chooseCases(): readonly Case[] {
   const { values } = parseArgs({ options: { all: { type: "boolean" }, only: { type: "string" }, seed: { type: "string" } } });
   if (values.all || values.only !== undefined) return cases.filter(({ name }) => new RegExp(values.only ?? "").test(name));
   const seed = values.seed ?? execFileSync("git", ["rev-parse", "--short=8", "HEAD"], { cwd: folder, encoding: "utf8" }).trim();
   say(`The sample has --seed ${seed}.`);
   const random = createSeededRandom(seed);
-  const groups = Map.groupBy(cases, ({ outside }) => outside && outside.cause === "endpoint");
+  const groups = Map.groupBy(cases, ({ outside, partial }) => (partial ? "partial" : outside && outside.cause === "endpoint"));
   return [...groups.values()].map((group) => group[random.integer(group.length)]!);
 }
 

@@ -5,7 +5,7 @@ import { detectFindings } from "../src/rules/detectors/detect-findings.ts";
 import { findLostUpdates } from "../src/rules/detectors/lost-update.ts";
 import type { FindingType } from "../src/spec/ignore-rules.ts";
 import type { Traffic } from "../src/evidence/traffic/traffic.ts";
-import { item, key, lostThenRepeated, put, request, start, traffic } from "./fixtures.ts";
+import { item, key, lostThenRepeated, put, request, start, traffic, type Passed } from "./fixtures.ts";
 
 function assertFinding(of: Traffic, kind: FindingType, message: RegExp, level = "error"): void {
   const findings = detectFindings(of);
@@ -200,7 +200,7 @@ test("replicas that look like one client lose each other's updates, and a cache 
     return [request(at * 20, "GetItem", key(id.S)), write(at * 20 + 10, item(amountAt(at), { id }))];
   });
   const overwrite = race(900, item(400), item(417), item(433));
-  const levelsAfter = (earlier: Parameters<typeof traffic>) => findLostUpdates(traffic(...earlier, overwrite)).map(({ level }) => level);
+  const levelsAfter = (earlier: readonly Passed[]) => findLostUpdates(traffic(...earlier, overwrite)).map(({ level }) => level);
   assert.deepEqual([unread, inTurns((at) => at * 3), inTurns((at) => (at % 3) * 100 + at)].map(levelsAfter), [[], [], ["warning"]]);
   const cached = (rate: string, expires: number) => ({ id: { S: "a" }, rate: { S: rate }, expires: { N: String(start + expires) } });
   acquitted(

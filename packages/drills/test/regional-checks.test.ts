@@ -107,7 +107,7 @@ test("a region's downtime is an outage of its tables until any region serves the
   const times = { began: start, faultsBegan: start + 1_000, faultsEnded: start + 9_000, ended: start + 10_000 };
   const outageMs = (down: string, ...records: readonly RequestRecord[]) =>
     computeCallStats(callsOf(records), times, [{ region: down, began: times.faultsBegan, ended: times.faultsEnded }]).outages[0]?.ms;
-  assert.equal(outageMs(east, read(east, 900, 1), read(east, 9_495, 1)), 8_500);
+  assert.equal(outageMs(east, read(east, 900, 1), read(east, 9_495, 1)), 8_000);
   assert.equal(outageMs(east, read(east, 900, 1), read(west, 2_995, 1)), 2_000);
   assert.equal(outageMs(west, read(east, 900, 1), read(east, 9_495, 1)), undefined);
 });

@@ -1,12 +1,13 @@
 // Summarizes the verdict of a drill (a chaos experiment) in a few sentences for the page. The report has the details.
 import type { DrillVerdict } from "@azimuth/drills/judge/drill-verdict.ts";
 import { endpointDownNote } from "@azimuth/drills/measure/outside-faults.ts";
+import { overloadNoteStart } from "@azimuth/drills/measure/overload.ts";
 import { discardText } from "@azimuth/drills/measure/regions/show-write.ts";
 import { timesText } from "@azimuth/drills/spec/wording.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
 import { groupFindings } from "@azimuth/drills/measure/findings/group-findings.ts";
 import { discardsHeadline, recoveryLines } from "@azimuth/drills/report/regions/regions-wording.ts";
-import { recoveryText, writeOutagesText } from "@azimuth/drills/report/report-wording.ts";
+import { outageLines, recoveryText } from "@azimuth/drills/report/report-wording.ts";
 import { summaryLines } from "@azimuth/drills/report/users/users-wording.ts";
 import { resilienceText } from "@azimuth/drills/measure/resilience/resilience.ts";
 
@@ -24,8 +25,8 @@ const isAboutFailures = /calls fail after retries/;
 const isAboutInvariants = /^the invariants of/;
 
 export function findingsOf(verdict: DrillVerdict): readonly Finding[] {
-  const { why, stats, findings, warnings, guarantees, assertions, times } = verdict;
-  const { calls, failed, retried, outages, recoveryMs, before, during, after } = stats;
+  const { why, stats, findings, warnings, guarantees, assertions } = verdict;
+  const { calls, failed, retried, recoveryMs, before, during, after } = stats;
   const finding = (tone: Finding["tone"], sentence: string): Finding => ({ tone, sentence });
   const users = summaryLines(verdict).map(({ label, text, tone }) =>
     finding(tone === "good" || tone === "bad" ? tone : "plain", `${label}: ${text}`));
@@ -38,14 +39,11 @@ export function findingsOf(verdict: DrillVerdict): readonly Finding[] {
   return [
     ...reason,
     ...verdict.notes.filter((note) => note === endpointDownNote).map((note) => finding("bad", note)),
+    ...machineNotes(verdict).map((note) => finding("plain", note)),
     failed === 0
       ? finding("good", `None of ${calls} calls failed; ${retries}${longest}.`)
       : finding("bad", `${failed} of ${calls} calls failed after retries; ${retries}${longest}.`),
-    ...outages.slice(0, 1).map(({ table, ms, since }) => {
-      const when = since + ms < times.faultsBegan ? ", before the first fault" : "";
-      return finding("plain", `${table} was unavailable for ${durationText(ms)}${when}.`);
-    }),
-    ...writeOutagesText(verdict).slice(0, 1).map((sentence) => finding("plain", sentence)),
+    ...outageLines(verdict).slice(0, 1).map((sentence) => finding("plain", sentence)),
     ...recoveryText(verdict).map((sentence) => finding(recoveryMs === null ? "bad" : "plain", sentence)),
     ...resilienceText(verdict.resilience).map((sentence) => finding("plain", sentence)),
     ...regionFindings(verdict),
@@ -63,6 +61,11 @@ export function findingsOf(verdict: DrillVerdict): readonly Finding[] {
       .map(({ name, result, actual }) =>
         finding(result === "passed" ? "good" : "bad", `${result === "passed" ? "" : "Failed: "}${name}: ${actual}.`)),
   ];
+}
+
+/** Returns the note on an overloaded machine, unless the reason for no verdict already names it. */
+export function machineNotes({ notes, limitedBy }: DrillVerdict): readonly string[] {
+  return limitedBy === "machine" ? [] : notes.filter((note) => note.startsWith(overloadNoteStart));
 }
 
 function regionFindings({ regions }: DrillVerdict): readonly Finding[] {

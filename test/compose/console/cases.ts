@@ -2,8 +2,10 @@
 // is not among them, because the independent client decides that.
 import type { OutsideCause } from "@azimuth/faults/outside-fault.ts";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
+import { nodeWithSomePartitions } from "../../cluster/partial-loss.ts";
 import { separate } from "../firewall.ts";
 import type { Project } from "../project.ts";
+import { witnessTable } from "./sdk-client.ts";
 
 export interface Controls extends Project {
   /** Calls the console's API, with a POST if there is a body. */
@@ -19,6 +21,8 @@ export interface Case {
   readonly outside?: { readonly cause: OutsideCause; readonly sentence: RegExp };
   /** The processes whose death and return the log must have, once each. */
   readonly down?: readonly string[];
+  /** The description of the outage, if it affects only some keys or operations. */
+  readonly partial?: RegExp;
 }
 
 const servicesByZone: Readonly<Record<string, readonly string[]>> = {
@@ -27,6 +31,8 @@ const servicesByZone: Readonly<Record<string, readonly string[]>> = {
 const targets = [...Object.keys(servicesByZone), "node-4", "router-1"];
 const whole = /6 of 6 nodes are running; all \d+ partitions have a leader\.$/;
 const oneLinkCut = /running, az-1 and az-2 are partly cut off; all \d+ partitions have a leader\.$/;
+const someKeys = /^writes to \d+% of the keys/;
+const allWrites = /^writes to the table/;
 const dockerActions = [["stop", "start", "shutdown"], ["kill", "start", "no-response"], ["pause", "unpause", "no-response"]] as const;
 
 export const cases: readonly Case[] = [
@@ -46,6 +52,16 @@ export const cases: readonly Case[] = [
     header: /no quorum\. 2 of 6 nodes and 1 of 3 routers/, down: ["az-1", "az-2"].flatMap(servicesOf),
   },
   { name: "dialog errors", inject: faults({ kind: "responses", effect: "InternalServerError" }), header: /InternalServerError/ },
+  { name: "partial lost partitions", inject: nodeAndZone("kill"), header: /no quorum/, partial: someKeys },
+  { name: "partial cut and kill", inject: nodeAndZone("cut"), header: /no quorum/, partial: someKeys },
+  {
+    name: "partial full disks", header: /nodes are running/, partial: allWrites,
+    inject: faults(...["az-1", "az-2"].map((target) => ({ kind: "full-disk", target }))),
+  },
+  {
+    name: "partial write errors", header: /InternalServerError/, partial: allWrites,
+    inject: faults({ kind: "responses", effect: "InternalServerError", operation: "PutItem" }),
+  },
   {
     name: "docker starve node-5", header: /nodes are running/, outside: { cause: "starved", sentence: /^node-5 was starved/ },
     inject: docker("node-5", "update --cpu-quota 1500", "update --cpu-quota -1"),
@@ -106,6 +122,14 @@ function faults(...specs: readonly object[]): Case["inject"] {
   return async ({ api }) => {
     for (const spec of specs) await api("faults", spec);
     return () => api("heal", {});
+  };
+}
+
+/** Kills a node with some of the client's partitions, and gives another zone a fault. */
+function nodeAndZone(kind: string): Case["inject"] {
+  return async (controls) => {
+    const { node, otherZone } = nodeWithSomePartitions(await controls.api<ClusterStatus>("status"), witnessTable);
+    return faults({ kind: "kill", target: node }, { kind, target: otherZone })(controls);
   };
 }
 

@@ -5,9 +5,10 @@ import type { ClusterHistory, ClusterNow } from "@azimuth/console/cluster-watch.
 import { pictureOf } from "@azimuth/console/page/picture.js";
 import type { DrillVerdict } from "@azimuth/drills/judge/drill-verdict.ts";
 import { recentSeconds } from "@azimuth/operator/availability/assess-availability.ts";
+import { outageText } from "@azimuth/drills/measure/calls/outages.ts";
 import { until } from "../../wait.ts";
 import type { Case, Controls } from "./cases.ts";
-import type { Witness } from "./sdk-client.ts";
+import { witnessTable, type Witness } from "./sdk-client.ts";
 
 export interface CaseResult {
   readonly summary: string;
@@ -18,6 +19,7 @@ const headerLimitMs = 10_000;
 /** The header counts a failed request for its whole window, and a router can take 5 s to fail one. */
 const recoveryLimitMs = recentSeconds * 1_000 + 7_000;
 const outageToleranceMs = 2_000;
+const shareTolerancePoints = 10;
 const steadyMs = 3_500;
 const startsMax = 5;
 const pollMs = 500;
@@ -36,16 +38,40 @@ export async function runCase(controls: Controls, fault: Case, startWitness: () 
   const recoveredAt = Date.now();
   await untilShown(controls, "the header has recovered", ({ status }) => status.availability?.state === "available");
   if (Date.now() - recoveredAt > recoveryLimitMs) differences.push(`the header recovered ${Date.now() - recoveredAt} ms late`);
+  await untilShown(controls, "all writes succeed", () =>
+    !fault.partial || witness.successes(Date.now() - 3_000, Date.now() - 1_000) === "all");
   await api("drills/check", {}).catch(() => differences.push("the drill had ended by itself"));
   const { verdict } = await api<{ verdict: DrillVerdict }>("drills/verdict", {});
   witness.stop();
   await untilGreen(controls);
-  const longestMs = verdict.stats.outages[0]?.ms ?? 0;
-  const reported = [longestMs, ...verdict.faults.flatMap(({ outside }) => outside?.outageMs ?? [])].map(Math.round);
-  if (reported.some((ms) => Math.abs(ms - witness.outageMs) > outageToleranceMs)) differences.push("the outages differ");
+  const outages = fault.partial ? comparePartialOutage(verdict, witness, fault.partial) : compareOutages(verdict, witness);
+  differences.push(...outages.differences);
   if (witness.failed > 10 && verdict.stats.failed === 0) differences.push("the report has no failed call");
   differences.push(...await compareRecords(controls, fault, { began, verdict }));
-  return { summary: `outage ${reported.join(" and ")} ms, the client's ${witness.outageMs} ms; "${header}"`, differences };
+  return { summary: `${outages.summary}; "${header}"`, differences };
+}
+
+/** The worst partition is unavailable for at least as long as all writes stop, and at most as long as any is affected. */
+function compareOutages({ stats, faults }: DrillVerdict, { outageMs, disruption }: Witness): CaseResult {
+  const reported = [stats.outages[0]?.ms ?? 0, ...faults.flatMap(({ outside }) => outside?.outageMs ?? [])].map(Math.round);
+  const msMax = stats.outages[0]?.operations === undefined ? outageMs : Math.max(outageMs, disruption.ms);
+  const agrees = reported.every((ms) => ms >= outageMs - outageToleranceMs && ms <= msMax + outageToleranceMs);
+  return {
+    summary: `outage ${reported.join(" and ")} ms, the client's ${outageMs} ms, or ${disruption.ms} ms for some writes`,
+    differences: agrees ? [] : ["the outages differ"],
+  };
+}
+
+function comparePartialOutage({ stats }: DrillVerdict, { disruption: { ms, percent } }: Witness, sentence: RegExp): CaseResult {
+  const outage = stats.outages.find(({ table }) => table === witnessTable) ?? { table: witnessTable, ms: 0, since: 0 };
+  return {
+    summary: `${outageText(outage)} (${Math.round(outage.ms)} ms), the client's ${percent}% for ${ms} ms`,
+    differences: [
+      Math.abs(outage.ms - ms) > outageToleranceMs && "the outages differ",
+      Math.abs((outage.keysPercent ?? 100) - percent) > shareTolerancePoints && "the shares differ",
+      !sentence.test(outageText(outage)) && `the outage does not match ${sentence}`,
+    ].filter((difference) => difference !== false),
+  };
 }
 
 /** A drill ends by itself if the machine stalls during its steady state. */
@@ -89,7 +115,7 @@ async function compareHeader({ api }: Controls, fault: Case, witness: Witness) {
 }
 
 async function compareRecords(
-  { api, run }: Controls, { outside, down = [] }: Case, { began, verdict }: { began: number; verdict: DrillVerdict },
+  { api, run }: Controls, { outside, down = [], partial }: Case, { began, verdict }: { began: number; verdict: DrillVerdict },
 ): Promise<readonly string[]> {
   const differences: string[] = [];
   const { outsideFaults, faults } = await api<ClusterHistory>("history");
@@ -106,6 +132,8 @@ async function compareRecords(
   for (const sentences of [verdict.faults.map(({ fault }) => fault), faults.filter(isOfCase).map(({ sentence }) => sentence)]) {
     if (new Set(sentences).size < sentences.length) differences.push(`a fault is listed twice: ${sentences.join("; ")}`);
   }
+  // Which nodes a partial outage stops depends on the placement.
+  if (partial) return differences;
   const log = await run(`docker compose logs --since ${new Date(began).toISOString()} console`);
   const lines = (log.match(/[\w-]+ is (down|back)(?=")/g) ?? []).toSorted().join();
   if (lines !== down.flatMap((name) => [`${name} is down`, `${name} is back`]).toSorted().join()) {

@@ -10,6 +10,7 @@ import type { LoggedFault } from "../evidence/logged-fault.ts";
 import type { Call } from "../evidence/traffic/calls.ts";
 import { endsWithWrongChecksum, wrongChecksumText } from "../evidence/traffic/wrong-checksums.ts";
 import type { CallStats } from "../measure/calls/call-stats.ts";
+import { outageText } from "../measure/calls/outages.ts";
 import type { TrafficLoss } from "../measure/calls/traffic-loss.ts";
 import type { Finding } from "../measure/findings/finding.ts";
 import type { RegionsSummary } from "../measure/regions/regions-summary.ts";
@@ -69,25 +70,13 @@ const hiddenLoss = "the recorded traffic stopped or collapsed, but a router that
 export function checkAssertion(
   assertion: Exclude<Assertion, AlarmAssertion | UserAssertion | Bound>, evidence: Evidence,
 ): AssertionResult {
-  const { stats, calls, times } = evidence;
-  const [loss] = stats.trafficLosses;
   switch (assertion.kind) {
     case "errors":
       return checkErrors(assertion.percentMax, evidence);
     case "latency":
-      return checkLatency(assertion, calls);
-    case "outage": {
-      const name = `no table is unavailable for more than ${durationText(assertion.msMax)}`;
-      if (loss !== undefined) return resultOf(name, false, lossText(loss, times));
-      if (calls.every(({ tables }) => tables.length === 0)) return untested(name, "no call named a table");
-      const ms = stats.outages[0]?.ms ?? 0;
-      const { hasHiddenLoss = false, silenceMs = 0 } = evidence.unrecorded ?? {};
-      if (ms <= assertion.msMax && hasHiddenLoss) return untested(name, hiddenLoss);
-      if (ms <= assertion.msMax && silenceMs > assertion.msMax) {
-        return untested(name, `no successful call was recorded for ${durationText(silenceMs)} while a router was gone`);
-      }
-      return resultOf(name, ms <= assertion.msMax, durationText(ms));
-    }
+      return checkLatency(assertion, evidence.calls);
+    case "outage":
+      return checkOutage(assertion.msMax, evidence);
     case "recovery":
       return withBacklog(checkRecovery(assertion.msMax, evidence), evidence.resilience);
     case "amplification":
@@ -138,6 +127,23 @@ function checkErrors(percentMax: number, evidence: Evidence): AssertionResult {
   const basis = routers.length === 0 ? ""
     : ` of the recorded calls; some to ${routers.join(" and ")} are unknown`;
   return { name, result, actual: `${actual}${basis}` };
+}
+
+function checkOutage(msMax: number, { stats, calls, times, unrecorded }: Evidence): AssertionResult {
+  const name = `no table is unavailable for more than ${durationText(msMax)}`;
+  const { trafficLosses: [loss], outages: [longest], doubtfulOutage } = stats;
+  if (loss !== undefined) return resultOf(name, false, lossText(loss, times));
+  if (calls.every(({ tables }) => tables.length === 0)) return untested(name, "no call named a table");
+  const ms = longest?.ms ?? 0;
+  if (ms > msMax) return resultOf(name, false, longest?.operations ? outageText(longest) : durationText(ms));
+  const { hasHiddenLoss = false, silenceMs = 0 } = unrecorded ?? {};
+  if (hasHiddenLoss) return untested(name, hiddenLoss);
+  if (silenceMs > msMax) {
+    return untested(name, `no successful call was recorded for ${durationText(silenceMs)} while a router was gone`);
+  }
+  return doubtfulOutage !== undefined && doubtfulOutage.ms > msMax
+    ? untested(name, `the calls were too few to tell whether ${outageText(doubtfulOutage)}`)
+    : resultOf(name, true, durationText(ms));
 }
 
 /** Checks how the application exited. With `mayExit` it is a job that may finish during the drill. */

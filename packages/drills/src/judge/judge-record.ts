@@ -4,7 +4,7 @@ import { connectionErrors, type RequestRecord } from "@azimuth/operator/request-
 import { tableInputOf, type Tables } from "@azimuth/runs/loads/load.ts";
 import { checkBound, type CheckedAssertion } from "@azimuth/runs/measures/bounds.ts";
 import { measureRecord, type Measured } from "@azimuth/runs/measures/measure-record.ts";
-import type { RecordedAttempt, RecordedRequest } from "@azimuth/runs/record/recorded-request.ts";
+import type { ItemKey, RecordedAttempt, RecordedRequest } from "@azimuth/runs/record/recorded-request.ts";
 import type { Period, RunRecord } from "@azimuth/runs/record/run-record.ts";
 import { untested } from "../evidence/assertion-result.ts";
 import type { Call } from "../evidence/traffic/calls.ts";
@@ -30,6 +30,7 @@ export interface RouterLog {
   readonly gaps: readonly Period[];
   readonly hasDroppedBodies: boolean;
   readonly tables: Tables;
+  readonly partitionOf: (item: ItemKey) => number | undefined;
 }
 
 const simulatedKinds = [
@@ -48,7 +49,8 @@ export function judgeRecord(
   const faultsBegan = record.steps.length === 0 ? loadEnded : measuredFrom;
   const faultsEnded = Math.max(faultsBegan, ...record.steps.map(({ ended }) => ended));
   const times = { began, faultsBegan, faultsEnded, ended: loadEnded };
-  const calls = ownCalls.map(callOf).sort((one, other) => one.began - other.began);
+  const calls = ownCalls.map((request, number) => callOf(request, number, log))
+    .sort((one, other) => one.began - other.began);
   // An open-loop load cannot stop, so any fall in its traffic is planned.
   const stats = computeCallStats(calls, times, [], false);
   const resilience = measureResilience(calls, times, stats);
@@ -60,8 +62,8 @@ export function judgeRecord(
     if (!canSimulate(assertion)) return untested(assertion.kind, "it needs a real cluster");
     if (!isBound(assertion)) return checkAssertion(assertion, evidence);
     const checked = checkBound(assertion, measured);
-    // A simulation records every request, so only these two can lack their evidence.
-    if (assertion.measure !== "findings" && assertion.measure !== "amplification") return checked;
+    // A simulation records every request, so only these can lack their evidence.
+    if (!["findings", "amplification", "outageMs"].includes(assertion.measure)) return checked;
     return confirmBound(assertion, checked, { ofCalls: evidence, ofUsers: undefined, hasOwnRequests: true });
   };
   return { measured, assertions: assertions.map(check) };
@@ -77,14 +79,20 @@ export function needsRouterLog(assertion: Assertion): boolean {
 }
 
 /** Returns a request as the routers' logs would show it. */
-function callOf({ operation, tables, items, began, ended, attempts }: RecordedRequest, number: number): Call {
+function callOf(request: RecordedRequest, number: number, { partitionOf }: RouterLog): Call {
+  const { operation, tables, items, began, ended, attempts } = request;
   const [client, keys, invocation] = ["load", items.map(({ key }) => key), String(number)];
+  const partitions = items.flatMap((item) => {
+    const partition = partitionOf(item);
+    return partition === undefined ? [] : [{ table: item.table, partition }];
+  });
   return {
     client, operation, tables, keys, began, ended,
     outcome: attempts.at(-1)?.outcome === "completed" ? "completed" : "failed",
     attempts: attempts.map((attempt, position) => ({
       client, operation, tables, keys, number, invocation, requestId: invocation, attempt: position + 1,
       began: attempt.began, ended: attempt.ended, ...unseenByClient, ...responseOf(attempt),
+      ...(partitions.length === keys.length && { partitions }),
     })),
   };
 }

@@ -7,7 +7,8 @@ import type { LoggedFault } from "../evidence/logged-fault.ts";
 import { wasRetried, type Call } from "../evidence/traffic/calls.ts";
 import type { Silence } from "../evidence/traffic/segments.ts";
 import { nextAttemptMs } from "../spec/thresholds.ts";
-import { computeCallStats, findOutages } from "./calls/call-stats.ts";
+import { computeCallStats } from "./calls/call-stats.ts";
+import { findOutages } from "./calls/outages.ts";
 
 /**
  * Returns the faults that belong to the drill, with the outside ones cut to its period, and the times that follow from
@@ -98,7 +99,7 @@ export function effectsOf(
   const own = { ...times, faultsEnded: ended, ended: next };
   const { recoveryMs } = computeCallStats(calls.filter((call) => call.ended <= next), own, [], false);
   const ownCalls = calls.filter((call) => call.began <= times.ended && (call.outcome === "completed" || isOwn(call)));
-  const outages = findOutages(ownCalls, unserved.filter(isOwn), { began, ended });
+  const { outages } = findOutages(ownCalls, unserved.filter(isOwn), { began, ended });
   const downMs = findEndpointOutages([fault], calls).map((period) => period.ended - period.began);
   return {
     ...outside, failed: during.filter(({ outcome }) => outcome === "failed").length,

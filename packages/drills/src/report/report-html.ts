@@ -16,7 +16,7 @@ import { problemsHeadline } from "./problems/problem-text.ts";
 import { serviceTitleOf, showProblemsOf } from "./problems/shown-problem.ts";
 import { discardsLinks, regionsHtml, regionsStyle } from "./regions/regions-html.ts";
 import {
-  headlineText, measureLines, recoveryText, touchedText, trafficTitle, writeOutagesText,
+  headlineText, measureLines, outageLines, recoveryText, touchedText, trafficTitle,
 } from "./report-wording.ts";
 import { serviceOutputHtml, usersHtml, usersStyle, usersSummaryLines } from "./users/users-html.ts";
 import { callsOnlyText } from "./users/users-wording.ts";
@@ -111,13 +111,12 @@ function findingsPart(heading: string, prefix: string, groups: readonly FindingG
 }
 
 function trafficPart(verdict: DrillVerdict): string {
-  const { stats, times } = verdict;
-  const { calls, failed, retried, outages, writeOutages = [], recoveryMs } = stats;
+  const { stats } = verdict;
+  const { calls, failed, retried, outages, recoveryMs } = stats;
   if (calls === 0) return "";
   const facts = [
     [String(calls), "calls"], [String(failed), "failed after retries"], [String(retried), "retried"],
     [outages[0] === undefined ? "none" : durationText(outages[0].ms), "longest outage"],
-    ...writeOutages.slice(0, 1).map(({ ms }) => [durationText(ms), "longest outage of writes"]),
     ...(verdict.faults.length === 0 ? [] : [[recoveryMs === null ? "–" : durationText(recoveryMs), "to recover"]]),
   ] as const;
   const columns = ["faults", "calls", "p50", "p99", "max"].map((name) => `<th scope="col">${name}</th>`);
@@ -127,9 +126,7 @@ ${recoveryMs === null ? `<p class="bad">${escaped(recoveryText(verdict).join(" "
 ${verdict.users?.requests ? "" : timelineHtml(verdict)}
 <table><thead><tr>${columns.join("")}</tr></thead>
 <tbody>${(["before", "during", "after"] as const).map((time) => latencyRow(time, stats[time])).join("")}</tbody></table>
-${listHtml(outages.map(({ table, ms, since }) =>
-    `The table ${table} was unavailable for ${durationText(ms)}, ` +
-      `${durationText(since - times.began)} after the start.`).concat(writeOutagesText(verdict)))}`;
+${listHtml(outageLines(verdict))}`;
 }
 
 function resiliencePart({ resilience }: DrillVerdict): string {

@@ -12,7 +12,7 @@ import { resilienceText, resilienceTitle } from "../measure/resilience/resilienc
 import { timesText } from "../spec/wording.ts";
 import { problemLines, problemsHeadline } from "./problems/problem-text.ts";
 import { regionsSections } from "./regions/regions-text.ts";
-import { measureLines, recoveryText, touchedText, trafficTitle, writeOutagesText } from "./report-wording.ts";
+import { measureLines, outageLines, recoveryText, touchedText, trafficTitle } from "./report-wording.ts";
 import { solutionOf } from "./solutions.ts";
 import { usersSections, usersSummaryText } from "./users/users-text.ts";
 import { callsOnlyText } from "./users/users-wording.ts";
@@ -94,13 +94,12 @@ export function visibleLines(text: string): string {
 }
 
 function trafficLines(verdict: DrillVerdict): readonly string[] {
-  const { calls, failed, retried, outages, before, during, after } = verdict.stats;
+  const { calls, failed, retried, before, during, after } = verdict.stats;
   const table = (name: string, { calls: count, medianMs, p99Ms, longestMs }: Latency): string =>
     `${name.padEnd(8)}${String(count).padStart(7)} ${[medianMs, p99Ms, longestMs].map(padded).join("")}`;
   return [
     `${calls} calls: ${failed} failed after retries, ${retried} retried.`,
-    ...outages.map(({ table: name, ms }) => `The table ${name} was unavailable for ${durationText(ms)}.`),
-    ...writeOutagesText(verdict),
+    ...outageLines(verdict),
     ...recoveryText(verdict),
     `${"".padEnd(8)}${"calls".padStart(7)} ${["p50", "p99", "max"].map((name) => name.padStart(9)).join("")}`,
     table("before", before), table("during", during), table("after", after),

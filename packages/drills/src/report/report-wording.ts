@@ -3,6 +3,8 @@ import { durationText } from "@azimuth/harness/duration.ts";
 import { measuredText } from "@azimuth/runs/measures/measure-record.ts";
 import { lossText } from "../judge/assertions.ts";
 import type { DrillVerdict, InjectedFault } from "../judge/drill-verdict.ts";
+import { outageText } from "../measure/calls/outages.ts";
+import { aftermathMs } from "../spec/thresholds.ts";
 
 export function recoveryText(verdict: DrillVerdict): readonly string[] {
   // The users' recovery is reported too, and may differ.
@@ -24,9 +26,16 @@ function callRecoveryText({ stats, times, faults }: DrillVerdict): readonly stri
   return [after.calls === 0 ? "No call came after the last fault." : "Not recovered when the drill ended."];
 }
 
-export function writeOutagesText({ stats: { writeOutages = [] }, times }: DrillVerdict): readonly string[] {
-  return writeOutages.map(({ table, ms, since }) => `No write to the table ${table} succeeded for ` +
-    `${durationText(ms)}, ${durationText(since - times.began)} after the start.`);
+/** Returns a sentence for the longest outage of each table, longest first, and one for a doubtful outage. */
+export function outageLines({ stats, times, faults }: DrillVerdict): readonly string[] {
+  const { outages, doubtfulOutage } = stats;
+  const doubts = doubtfulOutage && doubtfulOutage.ms > (outages[0]?.ms ?? 0) + aftermathMs
+    ? [`The calls were too few to tell whether ${outageText(doubtfulOutage)}.`] : [];
+  return outages.map((outage) => {
+    const isEarly = faults.length > 0 && outage.since + outage.ms < times.faultsBegan;
+    const when = isEarly ? "before the first fault" : `${durationText(outage.since - times.began)} after the start`;
+    return `${outageText(outage).replace(/^./, (first) => first.toUpperCase())}, ${when}.`;
+  }).concat(doubts);
 }
 
 export function trafficTitle({ users }: DrillVerdict): string {

@@ -5,7 +5,7 @@
 // The start and the final check have the default machines, so that a cluster which cannot work with the experiment's
 // machines is measured as unavailable, and is still checked.
 import type { ClusterEvent } from "@azimuth/cluster/events/cluster-event.ts";
-import { needsRouterLog } from "@azimuth/drills/judge/judge-record.ts";
+import { needsRouterLog, type RouterLog } from "@azimuth/drills/judge/judge-record.ts";
 import type { Timer } from "@azimuth/foundation/clock.ts";
 import { locateItem } from "@azimuth/runs/cluster/cluster-view.ts";
 import { ClusterWatch } from "@azimuth/runs/cluster/cluster-watch.ts";
@@ -84,18 +84,19 @@ export async function performRun(point: Point, seed: number, hooks: RunHooks = {
   const untested = evidence.untested.map((description) => `The step "${description}" affected no request.`);
   const { rate, tracksStaleness } = profileOf(point.load);
   const { requests = [], gaps = [], hasDroppedBodies = false } = logs ?? {};
+  const partitionOf: RouterLog["partitionOf"] = (item) => locateItem(watch.groups, item);
   return {
     times, rate, allEvents, hasControlQuorum, audit,
     steps: steps.spans,
     requests: load?.requests ?? [],
     staleness: tracksStaleness || undefined,
     values: load?.values, scriptCalls: load?.calls, by: point.load?.script?.by,
-    partitionOf: point.load?.script ? undefined : (item) => locateItem(watch.groups, item),
+    partitionOf: point.load?.script ? undefined : partitionOf,
     partitions: watch.history(),
     events: watch.relate(allEvents),
     machines: usage,
     destroyedItems: audit === undefined ? 0 : audit.destroyedItems,
-    routerLog: { requests, gaps, hasDroppedBodies, tables },
+    routerLog: { requests, gaps, hasDroppedBodies, tables, partitionOf },
     stepProblems: [...steps.problems, ...untested],
   };
 }

@@ -69,7 +69,7 @@ export class SimulatedScript implements RunningLoad {
     this.#tick();
     this.#hasRun = this.#isImporting = true;
     await this.#runner.setUp();
-    this.tables = await findTables(this.#clock, client);
+    this.tables = this.#log.tables = await findTables(this.#clock, client);
   }
 
   start(durationMs?: number): void {

@@ -4,7 +4,6 @@
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import { Ending, sleep } from "@azimuth/harness/sleep.ts";
-import { fieldOf, stringAt } from "@azimuth/operator/json-fields.ts";
 import type { Service } from "@azimuth/operator/signed-client.ts";
 import {
   isRegularRejection, requestKindOf, type ItemKey, type RecordedAttempt, type RecordedRequest,
@@ -15,7 +14,7 @@ import type { LoadSpec, RegionPlan } from "./load-spec.ts";
 import {
   LoadError, makeTable, type Load, type LoadAudit, type LoadProfile, type RunningLoad, type Tables,
 } from "./load.ts";
-import { actionsIn, ServiceClient, tablesIn, type EndedCall, type ServiceDeps } from "./service-client.ts";
+import { itemsIn, ServiceClient, tablesIn, type EndedCall, type ServiceDeps } from "./service-client.ts";
 
 export interface LoadOptions {
   readonly spec: LoadSpec;
@@ -129,7 +128,7 @@ export class LoadRunner implements RunningLoad {
       operation, attempts,
       kind: requestKindOf(operation, () => JSON.stringify(input)),
       tables: tablesIn(input),
-      items: actionsIn(input).flatMap((action) => this.#itemOf(action) ?? []),
+      items: itemsIn(input, this.#profile.tables),
       began: (attempts[0] as RecordedAttempt).began,
       ended: (attempts.at(-1) as RecordedAttempt).ended,
       hasSucceeded: answer.kind === "ok" || (answer.kind === "refused" && isRegularRejection(answer.error)),
@@ -137,13 +136,6 @@ export class LoadRunner implements RunningLoad {
     };
     this.requests.push(request);
     return request;
-  }
-
-  #itemOf(action: unknown): ItemKey | undefined {
-    const table = stringAt(action, "TableName") ?? "";
-    const [keyName = ""] = this.#profile.tables[table] ?? [];
-    const key = stringAt(fieldOf(fieldOf(action, "Key") ?? fieldOf(action, "Item"), keyName), "S");
-    return key === null ? undefined : { table, key };
   }
 }
 

@@ -10,7 +10,7 @@ import {
   isRetryable, isThrottling, replicatedWriteConflict, sendSigned, type Service,
 } from "@azimuth/operator/signed-client.ts";
 import { sleep } from "@azimuth/harness/sleep.ts";
-import type { RecordedAttempt, RecordedRequest } from "../record/recorded-request.ts";
+import type { ItemKey, RecordedAttempt, RecordedRequest } from "../record/recorded-request.ts";
 import type { RetryQuota } from "./retry-quota.ts";
 
 export interface ServiceDeps {
@@ -188,9 +188,18 @@ function attemptOutcomeOf(answer: Answer): RecordedAttempt["outcome"] {
 }
 
 /** Returns the actions of a transaction, or else the input itself. */
-export function actionsIn(input: object): readonly unknown[] {
+function actionsIn(input: object): readonly unknown[] {
   const actions = listAt(input, "TransactItems").flatMap((item) => Object.values(item as object) as unknown[]);
   return actions.length === 0 ? [input] : actions;
+}
+
+/** Returns the items with a string as their partition key, which is the first of their table's `keyNames`. */
+export function itemsIn(input: object, keyNames: Record<string, readonly [string, string?]>): readonly ItemKey[] {
+  return actionsIn(input).flatMap((action) => {
+    const table = stringAt(action, "TableName") ?? "";
+    const key = stringAt(fieldOf(fieldOf(action, "Key") ?? fieldOf(action, "Item"), keyNames[table]?.[0] ?? ""), "S");
+    return key === null ? [] : [{ table, key }];
+  });
 }
 
 export function tablesIn(input: object): readonly string[] {

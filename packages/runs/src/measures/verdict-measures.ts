@@ -30,7 +30,7 @@ export const verdictMeasures = {
   }),
   outageMs: defineMeasure({
     label: "longest outage", unit: "ms", period: "run", needs: ["calls"],
-    meaning: "the longest time for which a table had calls and completed none",
+    meaning: "the longest time for which the reads or the writes of a partition all failed or waited",
     of: ({ calls }) => (calls.calls === 0 ? null : Math.max(calls.outages[0]?.ms ?? 0, calls.silentMs)),
     isLowerBound: ({ calls }) => calls.silentMs > 0,
   }),

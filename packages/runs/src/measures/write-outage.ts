@@ -1,9 +1,10 @@
 // Measures for how long a partition accepted no writes. The time without a leader counts whether or not a write met it,
 // and writes that still wait or fail afterwards prolong it.
-import { hasSucceeded, type RecordedRequest } from "../record/recorded-request.ts";
+import type { RecordedRequest } from "../record/recorded-request.ts";
 import type { Evidence, Period, Schedule } from "../record/run-record.ts";
 import { durationOf, maxOf } from "./arithmetic.ts";
 import { never } from "./measure.ts";
+import { findUnservedPeriods } from "./unserved-periods.ts";
 
 export function writeOutageOf(record: Schedule & Pick<Evidence, "requests" | "partitionOf" | "events">): number | null {
   const { requests, partitionOf, events: { leaderless = [] }, times: { measuredFrom } } = record;
@@ -19,31 +20,15 @@ export function writeOutageOf(record: Schedule & Pick<Evidence, "requests" | "pa
     periods.filter((period) => period.partition === partition))));
 }
 
-/** Returns the longest outage of one partition. The requests are in the order of their ends. */
+/** Returns the longest outage of one partition. */
 export function outageOf(requests: readonly RecordedRequest[], leaderless: readonly Period[] = []): number {
   let longest = 0;
   let outage: Period | undefined;
-  for (const period of [...unservedPeriods(requests), ...leaderless].sort((one, other) => one.began - other.began)) {
+  const periods = [...findUnservedPeriods(requests), ...leaderless];
+  for (const period of periods.sort((one, other) => one.began - other.began)) {
     if (outage === undefined || period.began >= outage.ended) outage = period;
     else outage = { began: outage.began, ended: Math.max(outage.ended, period.ended) };
     longest = Math.max(longest, durationOf(outage));
   }
   return longest;
-}
-
-/**
- * Returns the periods in which requests waited or failed, and none succeeded. The idle time between the last failure
- * and the next request does not count.
- */
-function unservedPeriods(requests: readonly RecordedRequest[]): readonly Period[] {
-  const successes = requests.filter(hasSucceeded).map(({ ended }) => ended);
-  let next = 0;
-  let outage: Period | undefined;
-  return requests.toSorted((one, other) => one.began - other.began).map((request) => {
-    for (; (successes[next] ?? Infinity) < request.began; next++) outage = undefined;
-    if (request.hasSucceeded && request.began > (outage?.ended ?? 0)) outage = undefined;
-    const ended = Math.min(request.ended, successes[next] ?? Infinity);
-    outage = { began: outage?.began ?? request.began, ended: Math.max(outage?.ended ?? 0, ended) };
-    return outage;
-  });
 }

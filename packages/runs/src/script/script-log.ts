@@ -4,7 +4,8 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { FetchResult } from "@azimuth/operator/http.ts";
 import { classifyResponse, isRetryable, isThrottling } from "@azimuth/operator/signed-client.ts";
-import { tablesIn } from "../loads/service-client.ts";
+import type { Tables } from "../loads/load.ts";
+import { itemsIn, tablesIn } from "../loads/service-client.ts";
 import { isScriptMeasure } from "../measures/script-measures.ts";
 import { requestKindOf, type RecordedAttempt, type RecordedRequest } from "../record/recorded-request.ts";
 import type { RecordedValue } from "../record/run-record.ts";
@@ -33,6 +34,8 @@ export class ScriptLog {
   readonly current = new AsyncLocalStorage<{ readonly zone: string; readonly action?: OpenRequest }>();
   /** Whether the load is running. The calls of `setup` and `check` are not recorded. */
   isRecording = false;
+  /** The tables for which the calls name their items. */
+  tables: Tables = {};
   readonly #clock: Clock;
   readonly #callById = new Map<string, OpenRequest>();
   readonly #values: (RecordedValue & { readonly action: OpenRequest | undefined })[] = [];
@@ -118,6 +121,7 @@ export class ScriptLog {
       if (kind === "write" || request.kind === "other") request.kind = kind;
     }
     call.tables = tablesIn(input);
+    call.items = itemsIn(input, this.tables);
     this.#unanswered.add(attempt);
     return (outcome) => {
       this.#unanswered.delete(attempt);

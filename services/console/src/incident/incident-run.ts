@@ -2,6 +2,7 @@
 // The steps are injected here, because they must stay hidden, and a mitigation may end them.
 import { interruptionText } from "@azimuth/drills/evidence/logged-fault.ts";
 import { reportHtml } from "@azimuth/drills/report/report-html.ts";
+import { outageLines } from "@azimuth/drills/report/report-wording.ts";
 import { depsOfCluster, withClaim } from "@azimuth/drills/run/cluster-deps.ts";
 import { collectEndedFaults, findEnd } from "@azimuth/drills/run/ended-faults.ts";
 import { startDrill, type RunningDrill } from "@azimuth/drills/run/timed/run-drill.ts";
@@ -19,6 +20,7 @@ import { classifyResponse, isRetryable, type Service } from "@azimuth/operator/s
 import { LoadError } from "@azimuth/runs/loads/load.ts";
 import { ServiceClient } from "@azimuth/runs/loads/service-client.ts";
 import { viewOf } from "../drill-view.ts";
+import { machineNotes } from "../verdict-findings.ts";
 import { changeNode, errorOf, forActions, type IncidentCluster, type IncidentDeps } from "./incident-deps.ts";
 import type { Action, HiddenFault, IncidentRecord } from "./incident-record.ts";
 import { BatchJob, createTable, incidentTable, raiseTableLimit } from "./incident-table.ts";
@@ -161,6 +163,7 @@ export class IncidentRun {
     const { outcome, why } = verdict;
     const reasons = view.findings.filter(({ sentence, tone }) => sentence === why || tone === "bad");
     this.record.check = { outcome, reasons: outcome === "passed" ? [] : reasons.map(({ sentence }) => sentence) };
+    this.record.notes.push(...outageLines(verdict), ...machineNotes(verdict));
     drills.archive.add(view, () => reportHtml(verdict));
   }
 

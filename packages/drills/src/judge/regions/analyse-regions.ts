@@ -4,7 +4,7 @@ import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { ReplicationLog } from "../../evidence/replication-log.ts";
 import { isOfApplication, type Call } from "../../evidence/traffic/calls.ts";
 import { readTraffic, type Traffic } from "../../evidence/traffic/traffic.ts";
-import type { Outage } from "../../measure/calls/call-stats.ts";
+import type { Outage } from "../../measure/calls/outages.ts";
 import type { Finding } from "../../measure/findings/finding.ts";
 import { findDiscards } from "../../measure/regions/discarded-writes.ts";
 import { findFailovers } from "../../measure/regions/failovers.ts";

@@ -5,10 +5,10 @@ import { percentileOf } from "@azimuth/runs/measures/percentile.ts";
 import type { DrillTimes } from "../../evidence/drill-times.ts";
 import { isFailure, wasRetried, type Call } from "../../evidence/traffic/calls.ts";
 import type { Silence } from "../../evidence/traffic/segments.ts";
-import { writing } from "../../evidence/traffic/traffic.ts";
-import { noticeableMs, outageMsMin, quietMs, slowFactor } from "../../spec/thresholds.ts";
+import { noticeableMs, quietMs, slowFactor } from "../../spec/thresholds.ts";
 import { findRaisedLatency } from "../raised-latency.ts";
 import type { Tolerate } from "../tolerances.ts";
+import { findOutages, type Outages } from "./outages.ts";
 import { findReturn, findTrafficLosses, type TrafficLoss } from "./traffic-loss.ts";
 
 export interface Latency {
@@ -18,14 +18,7 @@ export interface Latency {
   readonly longestMs: number | null;
 }
 
-export interface Outage {
-  readonly table: string;
-  readonly ms: number;
-  /** Milliseconds since 1970, when the first of the calls that failed or waited began. */
-  readonly since: number;
-}
-
-export interface CallStats {
+export interface CallStats extends Outages {
   readonly calls: number;
   /** The calls that failed after retries. */
   readonly failed: number;
@@ -33,10 +26,6 @@ export interface CallStats {
   readonly before: Latency;
   readonly during: Latency;
   readonly after: Latency;
-  /** The longest outage of each table that had one, longest first. */
-  readonly outages: readonly Outage[];
-  /** The same for writes alone, where that is clearly longer because reads went on; absent if there are none. */
-  readonly writeOutages?: readonly Outage[];
   /** Traffic that stopped or collapsed, and did not return. */
   readonly trafficLosses: readonly TrafficLoss[];
   /** A fall in traffic that chance may explain. */
@@ -63,8 +52,6 @@ export function computeCallStats(
   const doubtfulLoss = falls.find(({ mayBeChance }) => mayBeChance);
   const silentMs = (expectsTraffic ? findReturn(seen, times) ?? 0 : 0) - times.faultsEnded;
   const recoveryMs = trafficLosses.length > 0 || after.length === 0 ? null : recoveryOf(seen, before, times, tolerate);
-  const outages = findOutages(seen, unserved);
-  const writeOutages = findWriteOutages(seen, outages);
   return {
     calls: seen.length,
     failed: seen.filter(({ outcome }) => outcome === "failed").length,
@@ -72,7 +59,7 @@ export function computeCallStats(
     before: latencyOf(before),
     during: latencyOf(seen.filter((call) => !others.has(call))),
     after: latencyOf(after),
-    outages, ...(writeOutages.length > 0 && { writeOutages }),
+    ...findOutages(seen, unserved),
     trafficLosses, ...(doubtfulLoss && { doubtfulLoss }),
     recoveryMs: recoveryMs === null ? null : Math.max(recoveryMs, silentMs),
   };
@@ -86,59 +73,6 @@ function latencyOf(calls: readonly Call[]): Latency {
     p99Ms: percentileOf(durations, 99) ?? null,
     longestMs: percentileOf(durations, 100) ?? null,
   };
-}
-
-/**
- * Returns the longest outage of each table. An outage lasts from the start of a call until the table's next successful
- * response. `period` selects the outages that overlap it.
- */
-export function findOutages(calls: readonly Call[], unserved: readonly Silence[], period?: Silence): readonly Outage[] {
-  const byTable = new Map<string, Call[]>();
-  for (const call of calls) {
-    for (const table of call.tables) {
-      const list = byTable.get(table);
-      if (list === undefined) byTable.set(table, [call]);
-      else list.push(call);
-    }
-  }
-  return [...byTable].flatMap(([table, own]) => longestOutage(table, own, unserved, period) ?? [])
-    .sort((one, other) => other.ms - one.ms);
-}
-
-/** Returns the outages of writes that are at least `quietMs` longer than the outage of their table. */
-function findWriteOutages(calls: readonly Call[], outages: readonly Outage[]): readonly Outage[] {
-  const outageMsByTable = new Map(outages.map(({ table, ms }) => [table, ms]));
-  const writes = calls.filter(({ operation }) => writing.test(operation));
-  const affected = writes.filter(({ outcome, began, ended }) => outcome === "failed" || ended - began >= outageMsMin);
-  // Writes can be rare, so the time after the last one that failed or waited does not count.
-  const observed = findOutages(writes, []).map(({ table, ms, since }) => {
-    const last = affected.filter(({ tables, began }) => tables.includes(table) && began < since + ms)
-      .reduce((latest, { ended }) => Math.max(latest, ended), since);
-    return { table, ms: Math.min(ms, last - since), since };
-  });
-  return observed.filter(({ table, ms }) => ms >= (outageMsByTable.get(table) ?? 0) + quietMs)
-    .sort((one, other) => other.ms - one.ms);
-}
-
-function longestOutage(
-  table: string, calls: readonly Call[], unserved: readonly Silence[], period: Silence | undefined,
-): Outage | undefined {
-  const good = calls.flatMap(({ attempts }) => attempts.filter((attempt) => !isFailure(attempt)))
-    .map(({ ended }) => ended).sort((one, other) => one - other);
-  const last = calls.reduce((latest, { ended }) => Math.max(latest, ended), -Infinity);
-  let longest: Outage | undefined;
-  let next = 0;
-  // A table that was used before and after a period without routers is assumed to have had traffic in it.
-  const missed = unserved.filter(({ began }) => good.some((at) => at < began) && good.some((at) => at > began))
-    .filter(({ region, began }) => region === undefined ||
-      calls.some((call) => call.began < began && call.attempts.some((attempt) => attempt.region === region)));
-  for (const { began } of [...calls, ...missed].toSorted((one, other) => one.began - other.began)) {
-    while (next < good.length && (good[next] as number) <= began) next++;
-    const ms = (good[next] ?? last) - began;
-    if (period !== undefined && (began > period.ended || began + ms < period.began)) continue;
-    if (ms >= outageMsMin && ms > (longest?.ms ?? 0)) longest = { table, ms, since: began };
-  }
-  return longest;
 }
 
 /** Returns the latency above which a call is slow, given the p99 before the faults. */

@@ -1,0 +1,109 @@
+// Decides which periods without a success are outages. Random errors also fail several calls in a row, and between two
+// rare calls nothing is known, so a period needs either calls that waited through it or too many failures for chance.
+import { findUnservedPeriods, type UnservedPeriod } from "@azimuth/runs/measures/unserved-periods.ts";
+import type { Timed } from "../../evidence/drill-times.ts";
+import {
+  aftermathMs, doubtfulOutageChanceMax, outageAttemptsMin, outageChanceMax, outageEdgeShare, outageIdleShareMax,
+  outageMsMin, outageNeighbours, quietMs,
+} from "../../spec/thresholds.ts";
+import { durationOf } from "../raised-latency.ts";
+import { Times } from "../users/instance-activity.ts";
+import { isAffected, type Access } from "./table-accesses.ts";
+
+type Unserved = UnservedPeriod<Access>;
+
+export interface OutagePeriod extends Unserved {
+  /** Whether the calls were too few to tell. */
+  readonly isDoubtful: boolean;
+}
+
+/** `groups` divide the accesses of a table, for example by partition. Each is in the order of their starts. */
+export function findOutagePeriods(
+  groups: readonly (readonly Access[])[], { isWholeTable }: { readonly isWholeTable: boolean },
+): readonly OutagePeriod[] {
+  const errors = new RandomErrors(groups);
+  const judge = (period: Unserved): readonly OutagePeriod[] => {
+    if (durationOf(period) < outageMsMin) return [];
+    const chance = errors.chanceOf(period);
+    const waits = waitsIn(period, isWholeTable);
+    const hasWaited = 2 * waits.reduce((sum, wait) => sum + durationOf(wait), 0) > durationOf(period);
+    const parts = splitAtIdleTime(period);
+    if (parts === undefined && (chance <= outageChanceMax || hasWaited)) return [{ ...period, isDoubtful: false }];
+    const certain = parts?.flatMap(judge) ?? waits.map((wait) => ({ ...wait, isDoubtful: false }));
+    const isDoubtful = isWholeTable || chance <= doubtfulOutageChanceMax || errors.isSuspect(period);
+    return isDoubtful ? [...certain, { ...period, isDoubtful }] : certain;
+  };
+  return groups.filter((group) => group.some(isAffected))
+    .flatMap((group) => findUnservedPeriods(group, isAffected)).flatMap(judge);
+}
+
+/** Leaves out the start and the end of an outage, because partitions fail and return at slightly different times. */
+export function middleOf(period: Timed): Timed {
+  const edgeMs = Math.min(aftermathMs, outageEdgeShare * durationOf(period));
+  return { began: period.began + edgeMs, ended: period.ended - edgeMs };
+}
+
+/**
+ * Estimates the rate of random errors as the share of the unaffected accesses that follow an affected one of their
+ * group. An outage adds only one such recovery, however many accesses it fails.
+ */
+class RandomErrors {
+  /** The starts of the unaffected accesses, in order. */
+  readonly #starts: readonly number[];
+  readonly #unaffected: Times;
+  readonly #recoveries: Times;
+
+  constructor(groups: readonly (readonly Access[])[]) {
+    const recoveries = groups.flatMap((group) =>
+      group.filter((access, at) => !isAffected(access) && isAffected(group[at - 1] ?? access)));
+    this.#starts = groups.flat().filter((access) => !isAffected(access)).map(({ began }) => began)
+      .sort((one, other) => one - other);
+    this.#unaffected = new Times(this.#starts);
+    this.#recoveries = new Times(recoveries.map(({ began }) => began));
+  }
+
+  /** Returns how many series with as many failed attempts the whole run would have by chance. */
+  chanceOf(period: Unserved): number {
+    const { length } = period.requests.flatMap(({ affected }) => affected).filter(({ began }) => began <= period.ended);
+    if (length < outageAttemptsMin) return 1;
+    const middle = middleOf(period);
+    const [first, last] = [this.#unaffected.countUntil(middle.began), this.#unaffected.countUntil(middle.ended)];
+    // The errors may begin or end at any time, so the highest of several estimates counts.
+    const rates = outageNeighbours.flatMap((count) => [
+      { ...middle, began: this.#starts[first - 1 - count] ?? -Infinity },
+      { ...middle, ended: this.#starts[last - 1 + count] ?? Infinity },
+    ]).map((span) => (this.#recoveries.countIn(span) + 0.5) / (this.#unaffected.countIn(span) + 1));
+    return Math.max(1, this.#recoveries.countUntil(Infinity)) * Math.max(...rates) ** (length - 1);
+  }
+
+  /** Tells whether several calls failed, and nothing in the other groups looked random meanwhile. */
+  isSuspect(period: Unserved): boolean {
+    return period.requests.filter(isAffected).length >= outageAttemptsMin &&
+      this.#recoveries.countIn(middleOf(period)) === 0;
+  }
+}
+
+/**
+ * Returns the parts of a period in which some attempt was waiting. While other calls succeed, one that waits in vain
+ * may only have met a broken router or connection, and does not count.
+ */
+function waitsIn({ ended, requests }: Unserved, isWholeTable: boolean): readonly Unserved[] {
+  const waits = requests.flatMap((access) => (isWholeTable ? access.affected : [access.wait ?? []].flat())
+    .map((wait) => ({ ...access, began: wait.began, ended: Math.min(ended, wait.ended) })));
+  return findUnservedPeriods(waits.filter((wait) => durationOf(wait) >= outageMsMin), () => false);
+}
+
+/** Returns the parts before and after a time without calls that is most of the period, if there is one. */
+function splitAtIdleTime(period: Unserved): readonly Unserved[] | undefined {
+  const { began, ended, requests } = period;
+  const idleMsMax = Math.max(quietMs, outageIdleShareMax * durationOf(period));
+  let busyUntil = began;
+  for (const [at, access] of requests.entries()) {
+    if (access.began - busyUntil > idleMsMax) {
+      const before = { began, ended: busyUntil, requests: requests.slice(0, at) };
+      return [before, { began: access.began, ended, requests: requests.slice(at) }];
+    }
+    busyUntil = Math.max(busyUntil, access.ended);
+  }
+  return undefined;
+}

@@ -1,0 +1,133 @@
+// Finds the longest outage of each table, and what it affected. A table is measured as a whole, by kind of operation,
+// by partition and by both, so that the calls that still succeed hide nothing. The records of earlier versions have no
+// partitions, and give only the first two.
+import { durationText } from "@azimuth/harness/duration.ts";
+import type { Timed } from "../../evidence/drill-times.ts";
+import type { Call } from "../../evidence/traffic/calls.ts";
+import type { Silence } from "../../evidence/traffic/segments.ts";
+import { quietMs } from "../../spec/thresholds.ts";
+import { durationOf } from "../raised-latency.ts";
+import { findOutagePeriods, middleOf, type OutagePeriod } from "./outage-periods.ts";
+import {
+  accessesOf, accessKinds, hasFailedOrWaited, isAffected, type Access, type AccessKind,
+} from "./table-accesses.ts";
+
+export interface Outage {
+  readonly table: string;
+  readonly ms: number;
+  /** Milliseconds since 1970, when the first of the calls that failed or waited began. */
+  readonly since: number;
+  /** The kinds of operation that it affected; absent if it affected every call to the table. */
+  readonly operations?: readonly AccessKind[];
+  /** The share of the keys in use that the affected partitions hold; absent if no other partition served a call. */
+  readonly keysPercent?: number;
+  /** Present if all of its calls succeeded in the end. */
+  readonly hasOnlyWaited?: true;
+}
+
+export interface Outages {
+  /** The longest outage of each table that had one, longest first. */
+  readonly outages: readonly Outage[];
+  /** The outages of all writes to a table that are clearly longer than any of all its calls; absent if none. */
+  readonly writeOutages?: readonly Outage[];
+  /** A period without a success that is longer than every outage, but had too few calls to count as one. */
+  readonly doubtfulOutage?: Outage;
+}
+
+/** `unserved` are the periods in which no router ran. `within` selects the outages that overlap it. */
+export function findOutages(calls: readonly Call[], unserved: readonly Silence[], within?: Timed): Outages {
+  const tables = [...groupByEach(calls, (call) => call.tables)]
+    .filter(([, own]) => unserved.length > 0 || own.some(({ attempts }) => attempts.some(hasFailedOrWaited)))
+    .map(([table, own]) => measureTable(table, accessesOf(table, own, unserved), within));
+  const all = (name: keyof (typeof tables)[number]): readonly Outage[] =>
+    tables.flatMap((each) => each[name] ?? []).sort((one, other) => other.ms - one.ms);
+  const [outages, writeOutages, [doubtfulOutage]] = [all("longest"), all("ofWrites"), all("doubtful")];
+  return {
+    outages, ...(writeOutages.length > 0 && { writeOutages }),
+    ...(doubtfulOutage && doubtfulOutage.ms > (outages[0]?.ms ?? 0) && { doubtfulOutage }),
+  };
+}
+
+function measureTable(table: string, accesses: readonly Access[], within: Timed | undefined) {
+  const kinds = accessKinds.map((kind) => accesses.filter((access) => access.kind === kind));
+  const find = (groups: readonly (readonly Access[])[], isWholeTable = false): readonly OutagePeriod[] =>
+    findOutagePeriods(groups, { isWholeTable }).filter((period) => within === undefined || overlap(period, within));
+  const [ofTable, ofKinds] = [find([accesses], true), find(kinds)];
+  const all = [...ofTable, ...ofKinds, ...find(byPartition(accesses)), ...find(kinds.flatMap(byPartition))];
+  const longestOf = (periods: readonly OutagePeriod[], isDoubtful = false): Outage | undefined => {
+    const [longest] = periods.filter((period) => period.isDoubtful === isDoubtful)
+      .sort((one, other) => durationOf(other) - durationOf(one));
+    return longest && { table, ms: durationOf(longest), since: longest.began, ...extentOf(longest, accesses) };
+  };
+  const ofWrites = longestOf(ofKinds.filter(({ requests }) => requests[0]?.kind === "write"));
+  return {
+    longest: longestOf(all), doubtful: longestOf(all, true),
+    ofWrites: ofWrites && ofWrites.ms >= (longestOf(ofTable)?.ms ?? 0) + quietMs ? ofWrites : undefined,
+  };
+}
+
+/** Each region of a global table has all its keys, so a success there ends the outage of any partition elsewhere. */
+function byPartition(accesses: readonly Access[]): readonly (readonly Access[])[] {
+  const groups = [...groupByEach(accesses, partitionsOf).values()];
+  if (new Set(groups.map(([first]) => first?.region)).size <= 1) return groups;
+  return groups.map((own) => own
+    .concat(accesses.filter(({ region, hasSucceeded }) => hasSucceeded && region !== own[0]?.region))
+    .sort((one, other) => one.began - other.began));
+}
+
+/** Tells from the table's other calls of that time what an outage affected. */
+function extentOf(period: OutagePeriod, accesses: readonly Access[]): Omit<Outage, "table" | "ms" | "since"> {
+  const middle = middleOf(period);
+  const meanwhile = accesses.filter((access) => overlap(access, middle));
+  const served = meanwhile.filter((access) => !isAffected(access) && access.kind !== undefined);
+  const own = period.requests.filter(isAffected);
+  const affected = [...own, ...meanwhile.filter((access) => isAffected(access) && access.began >= middle.began)];
+  const result = affected.every(({ hasSucceeded }) => hasSucceeded) && { hasOnlyWaited: true as const };
+  if (served.length === 0) return { ...result };
+  const ownKinds = new Set(own.map(({ kind }) => kind));
+  const partitionsIn = (some: readonly Access[]): readonly string[] =>
+    some.filter(({ kind }) => ownKinds.has(kind)).flatMap(partitionsOf);
+  const available = new Set(partitionsIn(served));
+  const lost = new Set(partitionsIn(affected).filter((partition) => !available.has(partition)));
+  const isPartial = lost.size > 0 && available.size > 0;
+  const has = (some: readonly Access[], kind: AccessKind): boolean => some.some((access) =>
+    access.kind === kind && (!isPartial || partitionsOf(access).some((partition) => lost.has(partition))));
+  const operations = accessKinds.filter((kind) => ownKinds.has(kind) || (has(affected, kind) && !has(served, kind)));
+  if (!isPartial) return { operations, ...result };
+  const countKeys = (partitions: ReadonlySet<string>): number => new Set(accesses.flatMap(({ keys }) => keys)
+    .filter(({ partition }) => partitions.has(partition)).map(({ key }) => key)).size;
+  const lostKeys = countKeys(lost);
+  return { operations, keysPercent: (100 * lostKeys) / (lostKeys + countKeys(available)), ...result };
+}
+
+function partitionsOf({ keys }: Access): readonly string[] {
+  return keys.map(({ partition }) => partition);
+}
+
+function overlap(one: Timed, other: Timed): boolean {
+  return one.began <= other.ended && one.ended >= other.began;
+}
+
+/** Groups like `Map.groupBy`, but a member can have several names. */
+function groupByEach<Each>(all: readonly Each[], namesOf: (each: Each) => readonly string[]): Map<string, Each[]> {
+  const groupByName = new Map<string, Each[]>();
+  for (const each of all) {
+    for (const name of new Set(namesOf(each))) {
+      if (!groupByName.has(name)) groupByName.set(name, []);
+      groupByName.get(name)?.push(each);
+    }
+  }
+  return groupByName;
+}
+
+/** Returns a clause, such as "writes to 50% of the keys of the table Orders failed for 52 s". */
+export function outageText({ table, ms, operations, keysPercent, hasOnlyWaited }: Outage): string {
+  if (operations === undefined && !hasOnlyWaited) return `the table ${table} was unavailable for ${durationText(ms)}`;
+  const has = (kind: AccessKind): boolean => operations?.includes(kind) === true;
+  const reads = has("read") ? "reads" : has("consistent read") ? "strongly consistent reads" : undefined;
+  const subject = reads === undefined ? `${has("write") ? "writes" : "calls"} to`
+    : `${has("write") ? "writes and " : ""}${reads} of`;
+  const keys = keysPercent === undefined ? ""
+    : `${Math.min(99, Math.max(1, Math.round(keysPercent)))}% of the keys of `;
+  return `${subject} ${keys}the table ${table} ${hasOnlyWaited ? "waited" : "failed"} for ${durationText(ms)}`;
+}

@@ -24,7 +24,8 @@ function runSources() {
   const { node } = existsSync(prepare) ? load(prepare) : { node: process.execPath };
   const finder = join(root, "scripts", "find-sources.cjs");
   const words = ["--disable-warning=ExperimentalWarning", "--require", finder, sources, ...process.argv.slice(2)];
-  const child = spawn(node, words, { stdio: "inherit" });
+  const env = { ...process.env, AZIMUTH_WRAPPER_PID: String(process.pid) };
+  const child = spawn(node, words, { stdio: "inherit", env });
   // The child handles signals and decides the exit status; this process only forwards both.
   const forward = (signal) => child.kill(signal);
   const signals = ["SIGINT", "SIGTERM", "SIGHUP"];

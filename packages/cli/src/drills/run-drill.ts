@@ -45,6 +45,7 @@ import { CommandError } from "../command-error.ts";
 import type { ServiceOptions } from "../commands/service-flags.ts";
 import { dataDirectory } from "../invocation.ts";
 import { onInterrupt } from "../terminal/on-interrupt.ts";
+import { watchWrapper } from "../terminal/watch-wrapper.ts";
 import type { CommandContext, Environment } from "../context.ts";
 import { checkProgram, explainOutcome, withGuard } from "../launcher/guarded-program.ts";
 import { consoleOf, withConsoleLogin } from "../where.ts";
@@ -142,7 +143,13 @@ export async function runOnce(
   const claim = await Claim.take(deps, `${name} in ${console.drillId === undefined ? "a terminal" : "the console"}`);
   if (typeof claim === "string") throw new CommandError(visibleLines(claim));
   const opened = { deps: { ...withClaim(deps, claim), secrets }, console };
-  return runOnCluster(context, opened, { drill, command, given }).finally(() => claim.release());
+  const watch = watchWrapper(deps.clock, context.environment);
+  try {
+    return await runOnCluster(context, opened, { drill, command, given });
+  } finally {
+    watch?.cancel();
+    await claim.release();
+  }
 }
 
 function isolationOf({ service }: Drill, { temporary, isolate, allowAws }: Omit<RunDrill, "file">) {

@@ -43,7 +43,7 @@ export const areas: Readonly<Record<AreaName, Area>> = {
     sources: ["services/console/", "drills/mystery/"],
     tests: [
       "test/console/", ...inside("test/cluster", "control-api.", "regions-console.", "test-helpers."),
-      "test/compose/check-console.", "deploy/test/prometheus.",
+      ...inside("test/compose", "check-console.", "check-walk-throughs.", "walk-throughs/"), "deploy/test/prometheus.",
     ],
     affects: ["commands", "drills", "lab", "clients"],
   },

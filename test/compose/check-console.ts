@@ -4,21 +4,19 @@
 // By default it runs a sample, whose seed is the commit. A case that differs is repeated once, because a stall of the
 // machine can delay the header; the output shows both runs.
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
 import { join } from "node:path";
-import { parseArgs } from "node:util";
 import type { ClusterHistory } from "@azimuth/console/cluster-watch.ts";
-import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import { createClient, createTable } from "../cluster/load.ts";
 import { cases, type Case, type Controls } from "./console/cases.ts";
 import { runCase, untilGreen } from "./console/run-case.ts";
 import { Witness, witnessTable } from "./console/sdk-client.ts";
 import { withProject } from "./project.ts";
+import { chooseCases } from "./sample.ts";
 
 const folder = join(import.meta.dirname, "..", "..");
 const credentials = { accessKeyId: "AKIAAZIMUTHCOMPOSE00", secretAccessKey: "azimuth-compose-secret" };
-const chosen = chooseCases();
-assert.ok(chosen.length > 0, "No case matches --only.");
+// A sample has one fault of the page, one of Docker, one of the balancer, and one partial outage.
+const chosen = chooseCases(cases, ({ outside, partial }) => (partial ? "partial" : outside && outside.cause === "endpoint"));
 process.env["COMPOSE_FILE"] = `${process.env["COMPOSE_FILE"] ?? "docker-compose.yml"}:test/compose/console/partitions.yml`;
 
 await withProject({ name: "azimuth-console", folder, down: "docker compose down -v -t 5" }, async (project) => {
@@ -39,17 +37,6 @@ await withProject({ name: "azimuth-console", folder, down: "docker compose down 
   assert.deepEqual(failed, [], `Repeat them with --only '${failed.join("|")}'.`);
   say(`The console agrees with the client in all ${chosen.length} cases that were run.`);
 });
-
-/** A sample has one fault of the page, one of Docker, one of the balancer, and one partial outage. */
-function chooseCases(): readonly Case[] {
-  const { values } = parseArgs({ options: { all: { type: "boolean" }, only: { type: "string" }, seed: { type: "string" } } });
-  if (values.all || values.only !== undefined) return cases.filter(({ name }) => new RegExp(values.only ?? "").test(name));
-  const seed = values.seed ?? execFileSync("git", ["rev-parse", "--short=8", "HEAD"], { cwd: folder, encoding: "utf8" }).trim();
-  say(`The sample has --seed ${seed}.`);
-  const random = createSeededRandom(seed);
-  const groups = Map.groupBy(cases, ({ outside, partial }) => (partial ? "partial" : outside && outside.cause === "endpoint"));
-  return [...groups.values()].map((group) => group[random.integer(group.length)]!);
-}
 
 async function checkRecreation(controls: Controls): Promise<void> {
   const { api, run, consoleUrl } = controls;

@@ -22,7 +22,9 @@ process.env["COMPOSE_FILE"] = `${process.env["COMPOSE_FILE"] ?? "docker-compose.
 await withProject({ name: "azimuth-console", folder, down: "docker compose down -v -t 5" }, async (project) => {
   const controls: Controls = { ...project, api: (path, body) => callApi(`${project.consoleUrl}/api/${path}`, body) };
   await project.run("docker compose up -d --no-build --wait");
-  const client = createClient({ url: `http://127.0.0.1:${project.ports["AZIMUTH_PORT"]}`, ...credentials });
+  // With the default of 50 connections, the writes to a lost partition would keep all others waiting in the SDK.
+  const requestHandler = { httpAgent: { maxSockets: 1_000 } };
+  const client = createClient({ url: `http://127.0.0.1:${project.ports["AZIMUTH_PORT"]}`, ...credentials }, { requestHandler });
   await createTable(client, witnessTable);
   await untilGreen(controls);
   const agrees = async (fault: Case): Promise<boolean> => {

@@ -23,6 +23,8 @@ export interface Case {
   readonly down?: readonly string[];
   /** The description of the outage, if it affects only some keys or operations. */
   readonly partial?: RegExp;
+  /** The state of the header, if other writes succeed while all those of the client fail. */
+  readonly state?: "partial";
 }
 
 const servicesByZone: Readonly<Record<string, readonly string[]>> = {
@@ -59,7 +61,7 @@ export const cases: readonly Case[] = [
     inject: faults(...["az-1", "az-2"].map((target) => ({ kind: "full-disk", target }))),
   },
   {
-    name: "partial write errors", header: /InternalServerError/, partial: allWrites,
+    name: "partial write errors", header: /InternalServerError/, partial: allWrites, state: "partial",
     inject: faults({ kind: "responses", effect: "InternalServerError", operation: "PutItem" }),
   },
   {

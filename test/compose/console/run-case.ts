@@ -107,7 +107,7 @@ async function compareHeader({ api }: Controls, fault: Case, witness: Witness) {
   const { text, severity } = pictureOf(shown).summary;
   const successes = witness.successes(limit - 4_000, limit - 2_000);
   const differences: string[] = [];
-  if (shown.status.availability?.state !== stateBySuccesses[successes] || (severity === "bad") === (successes === "all")) {
+  if (shown.status.availability?.state !== (fault.state ?? stateBySuccesses[successes]) || (severity === "bad") === (successes === "all")) {
     differences.push(`${successes} of the client's writes succeeded`);
   }
   if (!fault.header.test(text)) differences.push(`the header does not match ${fault.header}`);

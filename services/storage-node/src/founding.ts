@@ -13,7 +13,10 @@ import { decideFounding, type IdentifyResponse, type Identity } from "./identity
 import { identifyMethod } from "./requests.ts";
 
 const retryPauseMs = 100;
-const identifyTimeoutMs = 500;
+/** The timeout grows with the wait, so that a lost request is soon repeated, and a slow link still succeeds. */
+const identifyTimeoutMsMin = 500;
+const identifyTimeoutMsMax = 3000;
+const timeoutShareOfWait = 0.2;
 const registerDeadlineMs = 5000;
 /** Members that start together find each other sooner than this, and log no warning. */
 const firstReminderMs = 3000;
@@ -38,6 +41,7 @@ export function obtainNodeNumber(
   const { clock, log, requester } = deps;
   const responses = new Map<string, IdentifyResponse>();
   const isReminderDue = createReminder(clock, firstReminderMs);
+  const began = clock.now();
   let waiting = 0;
 
   const missing = (): readonly Member[] => members.filter(({ name }) => name !== own.name && !responses.has(name));
@@ -53,7 +57,8 @@ export function obtainNodeNumber(
     const empty = new Uint8Array(0);
     const nothing = { group: 0, epoch: 0, trace: "", requestToken: empty, attempt: 0, body: empty };
     const request = { method: identifyMethod, ...nothing };
-    requester.request(member.name, request, identifyTimeoutMs, (result) => {
+    const grownMs = Math.min(identifyTimeoutMsMax, timeoutShareOfWait * (clock.now() - began));
+    requester.request(member.name, request, Math.max(identifyTimeoutMsMin, grownMs), (result) => {
       if (result.kind === "response" && result.status === "ok") {
         const response = decodeBody<IdentifyResponse>(result.body);
         if (response.cluster === own.cluster) responses.set(member.name, response);

@@ -64,3 +64,21 @@ test("a node that lost its disk has every key of the others again, hidden ones t
   const kinds = new Set([...one.keys()].map((key) => Buffer.from(key, "hex").toString("latin1")[0]));
   for (const kind of "aimnrs") assert.ok(kinds.has(kind), `there are keys of the kind ${kind}`);
 });
+
+test("a node that lost its disk joins again over links with round trips of 600 ms", async () => {
+  const world = new World({
+    random: createSeededRandom("slow links"), zones: 3, nodesPerZone: 1, routers: 1, partitionsPerTable: 1, nodeDeadAfterMs: 2000,
+  });
+  const operator = world.startOperator();
+  world.startAll();
+  await within(world, limitMs, world.sleep(3000), "time stands still");
+  const node = [...world.nodes.keys()].at(-1)!;
+  world.loseDisk(node);
+  world.network.costs = {
+    latencyMs: (from, to) => (from === node || to === node ? 300 : 0.5), send: () => 0, receive: () => undefined, reset() {},
+  };
+  world.startNode(node);
+  await within(world, limitMs, world.sleep(20_000), "time stands still");
+  assert.equal(operator.map().nodes.findLast(({ name }) => name === node)?.number, 4);
+  assert.deepEqual(await waitForCopies(world, operator, false), []);
+});

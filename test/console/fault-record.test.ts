@@ -63,6 +63,13 @@ test("a fault also ends early if someone starts one of its processes, or replace
   assert.match((await (await setUp()).run([kill], [3_050, "/faults", { ...kill.fault, forMs: 1 }])).why ?? "", /injected it again/);
 });
 
+test("the line of a fault says that a part of it ended early", async () => {
+  const started = [3_050, "/start", { target: "node-2" }] as const;
+  const verdicts = [await (await setUp()).run([kill], started), await (await setUp()).run([kill], started, [6_050, "/heal", {}])];
+  assert.deepEqual(verdicts.map(({ faults }) => faults[0]?.fault),
+    ["az-1 is killed for 10 s, but partly for only 2 s", "az-1 is killed for 5 s, but partly for only 2 s"]);
+});
+
 test("neither the drill's own steps nor a heal without a fault interfere with it", async () => {
   const restart = { atMs: 2_000, fault: { kind: "restart", target: "node-2" } } as const;
   for (const second of [restart, { ...kill, atMs: 2_000 }, { ...kill, atMs: undefined }]) {
@@ -72,7 +79,7 @@ test("neither the drill's own steps nor a heal without a fault interfere with it
   }
 });
 
-test("a fault by hand leaves a drill with steps without a verdict, even if it repeats a step", async () => {
+test("a drill with steps that does not pass names a fault by hand, even if it repeats a step", async () => {
   const { why } = await (await setUp()).run([kill], [15_000, "/faults", { ...kill.fault, forMs: 100 }]);
   assert.match(why ?? "", /not part of the drill: az-1 is killed/);
 });

@@ -236,6 +236,20 @@ test("what somebody else breaks meanwhile is in the verdict, too", async () => {
   assert.ok(verdict.times.faultsEnded - verdict.times.faultsBegan >= 1_900, "counted from the first fault");
 });
 
+test("a drill passes despite an earlier fault unless that hides its step, and does not fail with one", async () => {
+  const runWith = (fault: CurrentFault["fault"], process: string, options?: MockOptions) => {
+    const { clock, others, run } = cluster(options);
+    others.push({ id: "earlier", fault, processes: [process], since: clock.wallNow() - 5_000, until: null });
+    return run(drillOf({ atMs: 0, fault: kill("az-1", 2_000) }));
+  };
+  const { outcome, faults } = await runWith({ kind: "kill", target: "node-2" }, "node-2");
+  assert.deepEqual([outcome, faults.map(({ fault }) => fault)], ["passed", ["node-2 is killed", "az-1 is killed for 2 s"]]);
+  for (const verdict of [
+    await runWith({ kind: "kill", target: "node-2" }, "node-2", { cutOffAt: 2_000 }),
+    await runWith({ kind: "kill", target: "node-1" }, "node-1"), await runWith({ kind: "shift", target: "az-1" }, "router-1"),
+  ]) assert.match(`${verdict.outcome}: ${verdict.why}`, /^none: Someone else injected a fault[^.]*\.$/);
+});
+
 test("the verdict waits for a router or a table that responds late", async () => {
   const lateMs = 12_000;
   const { run } = cluster({

@@ -39,7 +39,7 @@ import type { BoundEvidence } from "./confirm-bound.ts";
 import type { DrillVerdict, InjectedFault } from "./drill-verdict.ts";
 import { blameMachine, describeDroppedOfCalls, judgeCallAssertion } from "./excuse-overload.ts";
 import { findingEvidenceOf } from "./finding-evidence.ts";
-import { withInterference } from "./interference.ts";
+import { judgeWithInterference } from "./interference.ts";
 import { judgeUsers, type UsersJudgment } from "./judge-users.ts";
 import { withMeasures } from "./measure-history.ts";
 import { checkOf, noVerdict, outcomeOf, untestedChecks, type Check } from "./outcome.ts";
@@ -49,7 +49,11 @@ import { findUntestedFaults } from "./untested.ts";
 import { totalOf } from "./user-assertions.ts";
 
 export function buildVerdict(history: History): DrillVerdict {
-  const run = { ...withInterference(history), ...placeFaults(history.faults, history.times) };
+  return judgeWithInterference(history, judgeHistory);
+}
+
+function judgeHistory(history: History): DrillVerdict {
+  const run = { ...history, ...placeFaults(history.faults, history.times) };
   const { drill, log: traffic, events, application, seed, times, layout, readBack } = run;
   const lost = gapsOfVanishedRouters(run.faults, [...traffic.gaps, ...traffic.openGaps]);
   const records = traffic.requests;

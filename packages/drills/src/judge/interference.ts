@@ -1,18 +1,30 @@
 // Finds what someone else has done to a drill: ended one of its faults early, injected another, or written to its
-// tables. The run is then not the experiment that the drill describes, so it can neither pass nor fail.
+// tables. The run is then not the experiment that the drill describes, so it cannot fail. It can pass only despite an
+// additional fault.
 import { durationText } from "@azimuth/harness/duration.ts";
 import { consoleAgent, controlAgent, type RequestRecord } from "@azimuth/operator/request-record.ts";
 import { requestKindOf } from "@azimuth/runs/record/recorded-request.ts";
 import type { History } from "../evidence/history.ts";
-import { interruptionText } from "../evidence/logged-fault.ts";
+import { interruptionText, type LoggedFault } from "../evidence/logged-fault.ts";
 import { isOfApplication } from "../evidence/traffic/calls.ts";
 import { describeForgottenFaults } from "../measure/outside-faults.ts";
 import { describeStepFault } from "../spec/drill.ts";
+import type { DrillVerdict } from "./drill-verdict.ts";
 
-/** Adds any interference to the reasons why the drill has no verdict. */
-export function withInterference(history: History): History {
-  const found = findEarlyEnd(history) ?? findUnplannedFault(history) ?? findForeignWrite(history);
-  if (found === undefined || history.isStopped) return history;
+/** Judges a history, and adds any interference to the reasons why the drill has no verdict. */
+export function judgeWithInterference(history: History, judge: (history: History) => DrillVerdict): DrillVerdict {
+  const { faults, times, isStopped } = history;
+  if (isStopped) return judge(history);
+  const unplanned = faults.filter(({ isUnplanned, began, until }) =>
+    isUnplanned && until > times.began && began < times.ended);
+  const found = findEarlyEnd(history) ?? findForeignWrite(history) ??
+    describeUnplanned(unplanned.find((fault) => faults.some((step) => weakens(fault, step))));
+  if (found !== undefined) return judge(withReason(history, found));
+  const [verdict, additional] = [judge(history), describeUnplanned(unplanned[0])];
+  return additional === undefined || verdict.outcome === "passed" ? verdict : judge(withReason(history, additional));
+}
+
+function withReason(history: History, found: string): History {
   // After interference, a steady state that has failed says nothing about the machine or the application.
   const other = history.limitedBy === undefined ? history.why : undefined;
   return { ...history, why: other === undefined ? found : `${found} ${other}`, limitedBy: undefined };
@@ -24,12 +36,27 @@ function findEarlyEnd({ faults }: History): string | undefined {
     return `The fault "${describeStepFault(spec)}" ended early: ${interruptionText[interruption.cause]} after ` +
       `${durationText(Math.max(0, interruption.at - began))}.`;
   }
-  return describeForgottenFaults(faults.filter(({ isByHand }) => !isByHand))[0];
+  const isOfCommand = ({ began, until }: LoggedFault): boolean =>
+    faults.some((step) => step.spec.kind === "command" && began <= step.until && until >= step.began);
+  return describeForgottenFaults(faults.filter((fault) => (fault.outside ? !isOfCommand(fault) : isStep(fault))))[0];
 }
 
-function findUnplannedFault({ faults, times }: History): string | undefined {
-  const found = faults.find(({ isUnplanned, began, until }) =>
-    isUnplanned && until > times.began && began < times.ended);
+/** Histories up to 0.7.0 have no `isByHand`, but only their steps have `injectedAt`. */
+function isStep({ isByHand, injectedAt }: LoggedFault): boolean {
+  return !isByHand && injectedAt !== undefined;
+}
+
+/** Returns whether a fault has kept the traffic away from all that a step affects, so that a pass proves nothing. */
+function weakens(fault: LoggedFault, step: LoggedFault): boolean {
+  if (!isStep(step) || fault.began >= step.ended || fault.ended < step.began) return false;
+  const { spec } = fault;
+  if (spec.kind === "shift" && spec.target === step.spec.target) return true;
+  const namesOf = ({ processes, instances = [] }: LoggedFault) => [...processes, ...instances];
+  return ["shift", "kill", "stop", "pause"].includes(spec.kind) && namesOf(step).length > 0 &&
+    namesOf(step).every((name) => namesOf(fault).includes(name));
+}
+
+export function describeUnplanned(found: LoggedFault | undefined): string | undefined {
   return found && `Someone else injected a fault that is not part of the drill: ${found.fault}.`;
 }
 
@@ -40,19 +67,27 @@ function findUnplannedFault({ faults, times }: History): string | undefined {
 function findForeignWrite({ drill: { load }, scope, faults, log, readBack }: History): string | undefined {
   // Only an observation has no scope, and its test may reset the tables.
   if (scope === undefined) return undefined;
-  const isOwn = ({ client }: RequestRecord): boolean => (load !== undefined && load.script === undefined
-    ? client.includes("azimuth-drill ") : toolOf(client) === undefined);
-  const own = new Set(log.requests.filter((each) => isOwn(each) && isOfApplication(each))
-    .flatMap(({ tables }) => tables));
+  const isOwn = load !== undefined && load.script === undefined
+    ? ({ client }: RequestRecord) => client.includes("azimuth-drill ") : isOfNoTool;
   const commands = faults.filter(({ spec }) => spec.kind === "command");
-  for (const request of [...log.requests, ...readBack?.log.requests ?? []]) {
+  const requests = [...log.requests, ...readBack?.log.requests ?? []].filter((request) =>
+    isOwn(request) || !commands.some(({ began, ended }) => request.ended >= began && request.began <= ended));
+  return describeForeignWrite(requests, isOwn);
+}
+
+export function describeForeignWrite(requests: readonly RequestRecord[], isOwn = isOfNoTool): string | undefined {
+  const own = new Set(requests.filter((each) => isOwn(each) && isOfApplication(each)).flatMap(({ tables }) => tables));
+  for (const request of requests) {
     const table = isOwn(request) ? undefined : request.tables.find((name) => own.has(name));
     if (table === undefined || !mayHaveWritten(request)) continue;
-    if (commands.some(({ began, ended }) => request.ended >= began && request.began <= ended)) continue;
     return `Someone else changed the drill's table ${table}: ${toolOf(request.client) ?? "another client"} sent ` +
       `${request.operation}.`;
   }
   return undefined;
+}
+
+function isOfNoTool({ client }: RequestRecord): boolean {
+  return toolOf(client) === undefined;
 }
 
 function toolOf(client: string): string | undefined {

@@ -35,6 +35,14 @@ test("other rules of `ignore` change the verdict", () => {
   assert.deepEqual([judgeCallsHistory(history).outcome, ignoring.outcome], ["failed", "passed"]);
 });
 
+test("interference turns a failure into no verdict, and adds a warning to a pass", () => {
+  const disturbed = { ...history, interference: "Someone interfered." };
+  const [failing, passing] = [disturbed, { ...disturbed, ignore: [{ attribute: "list" }] }].map((each) => judgeCallsHistory(each));
+  assert.deepEqual([failing?.outcome, failing?.problems, passing?.outcome], ["none", [], "passed"]);
+  assert.deepEqual([failing?.scenarios[0]?.calls?.gap?.message, passing?.scenarios[0]?.calls?.warnings.at(-1)],
+    [disturbed.interference, disturbed.interference]);
+});
+
 test("a finding that the run did not repeat gives neither a problem nor a pass", () => {
   const all = judgeCallsHistory({ ...history, trials: history.trials.map((trial) => ({ ...trial, followUp: undefined })) });
   assert.deepEqual([all.outcome, all.problems], ["none", []]);

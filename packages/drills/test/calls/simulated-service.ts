@@ -75,6 +75,7 @@ export async function recordCalls(service: SimulatedService) {
   };
   const deps = {
     clock: new ProcessClock(world.time, (run) => run()), random, fetchJson,
+    listFaults: async () => [], listEndedFaults: async () => [], readRequests: async () => [],
     service: { endpoint: "http://127.0.0.1:2", region: "us-east-1", credentials: { accessKeyId: "a", secretAccessKey: "b" } },
     openDeployment: async (request: DeploymentRequest) =>
       deploy(world, service, request, () => Buffer.from(random.bytes(12)).toString("hex")),

@@ -36,8 +36,9 @@ export function* callsHistoryLines(history: CallsHistory, secrets: Secrets): Gen
   // A secret that only a late response names may be in any earlier line.
   secrets.addSeen(secretsInEntries(entries));
   const pseudonyms = new Pseudonyms(secrets);
-  const { service, progress, lostInstance } = history;
-  const head = { ...history, ...concealed({ service, progress, lostInstance }, secrets), trials: [], lateWrites: [] };
+  const { service, progress, lostInstance, interference } = history;
+  const masked = concealed({ service, progress, lostInstance, interference }, secrets);
+  const head = { ...history, ...masked, trials: [], lateWrites: [] };
   yield pseudonyms.applyToJson(JSON.stringify(head));
   for (const [type, entry] of entries) yield `["${type}",${pseudonyms.applyToJson(jsonWithInfinity(entry))}]`;
   yield '["end"]';

@@ -26,6 +26,8 @@ export interface CallsHistory extends CallsSettings, CallOrigins {
   readonly machine: { readonly stalledPercent: number; readonly timeouts: number };
   /** The first instance whose command has kept running, but which has not returned to rotation. */
   readonly lostInstance?: LostInstance | undefined;
+  /** A sentence if someone else has injected a fault, or has changed the service's tables. */
+  readonly interference?: string | undefined;
   readonly isStopped: boolean;
 }
 

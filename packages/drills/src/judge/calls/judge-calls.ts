@@ -22,7 +22,15 @@ export function judgeCalls(history: CallsHistory, trials = history.trials): Call
   if (unrepeated !== undefined) result = { gap: { message: unrepeated }, ...result };
   if (lostInstance !== undefined) result = withLostInstance(result, lostInstance);
   if (progress.routes.length > 0) result = withOverload(result, history.machine);
+  if (history.interference !== undefined) result = withInterference(result, history.interference);
   return isStopped ? { ...result, gap: { message: stoppedText } } : result;
+}
+
+/** Interference may have caused any problem or gap. A run that has neither still passes. */
+function withInterference({ undecided, ...result }: CallsResult, message: string): CallsResult {
+  const isClean = result.problems.length === 0 && undecided === undefined && result.gap === undefined;
+  return isClean ? { ...result, warnings: [...result.warnings, message] }
+    : { ...result, problems: [], warnings: [], gap: { message } };
 }
 
 /** A lost instance explains why routes were not checked. If all were, it is only a warning. */

@@ -34,6 +34,7 @@ import { describeError, describeStart, rejectCommand } from "../timed/run-drill.
 import { CallRecorder } from "./call-recorder.ts";
 import { checkCalls, type CheckedCalls } from "./check-calls.ts";
 import { TrafficSteps } from "./traffic-steps.ts";
+import { watchInterference, type EndWatch } from "./watch-interference.ts";
 
 export interface CallsOptions {
   /** The time after the service's start from which no further fault is tried. */
@@ -102,8 +103,11 @@ export class CallsRun {
     const [began, startedAt] = [clock.wallNow(), clock.now()];
     const machine = new MachineWatch(clock, () => ({ busyMs: 0, totalMs: 0 }), () => {});
     let checked: CheckedCalls;
+    let endWatch: EndWatch | undefined;
+    let interference: string | undefined;
     try {
       await this.#prepare();
+      endWatch = await watchInterference(this.#deps);
       checked = await this.#check();
     } catch (error) {
       const message = describeError(error, this.#drill);
@@ -113,6 +117,7 @@ export class CallsRun {
       checked = { trials: [], omittedTrials: 0, lateWrites: [], progress: { runs: 0, routes: [], untried: [], gap } };
     } finally {
       machine.stop();
+      interference = await endWatch?.();
       await this.#deployment?.close();
       this.#deployment = undefined;
     }
@@ -123,6 +128,7 @@ export class CallsRun {
       service: serviceTitleOf(this.#drill), isInCompose: this.#service.compose !== undefined,
       ignore, timeoutMs: (traffic as GeneratedTraffic).timeoutMs, isStopped: this.#ending.isOver,
       machine: { stalledPercent: machine.read().stalledPercent, timeouts }, lostInstance: this.#lostInstance,
+      interference,
     };
     // The trials without a finding have just been judged by the same rules.
     const trials = checked.trials.filter(({ followUp }) => followUp !== undefined);

@@ -42,9 +42,12 @@ export function correctOwn(own: OwnFault, all: readonly OwnFault[], record: read
   const isWhole = !logged.instances?.length &&
     logged.processes.every((name) => parts.some(({ processes }) => processes.includes(name)));
   const isShorter = isWhole && isEarly(ended) && parts.some((part) => part.interruption !== undefined);
-  const fault = `${describeStepFault(spec)} for ${durationText(ended - began)}`;
+  const whole = isShorter ? `${describeStepFault(spec)} for ${durationText(ended - began)}` : logged.fault;
+  const isPartial = interruption !== undefined && (!isShorter || interruption.at < ended - clockErrorMs);
+  const fault = isPartial ? `${whole}, but partly for only ${durationText(Math.max(0, interruption.at - began))}`
+    : whole;
   return {
-    ...logged, ...(isShorter && { fault, ended, until: ended + faultSlackMs }), ...(interruption && { interruption }),
+    ...logged, fault, ...(isShorter && { ended, until: ended + faultSlackMs }), ...(interruption && { interruption }),
   };
 }
 

@@ -59,12 +59,13 @@ test("the outages of different partitions do not add up", () => {
 test("calls that succeed in the end have waited, and one that a router has lost is no outage", () => {
   const stuck = (status: number) => judge(traffic(1_000, ({ at }) => at === 24_000 && { ended: start + 32_000, status }));
   assert.match(stuck(200), /^failed: writes to \d+% of the keys of the table Things waited for 8 s$/);
-  assert.match(stuck(0), /^passed/);
+  assert.match(stuck(0), /^untested/);
+  assert.equal(judge(traffic(100, ({ at }) => at === 24_000 && { ended: start + 32_000, status: 0 })), "passed");
 });
 
-test("the time between rare calls is no outage, and leaves the assertion untested if both failed", () => {
+test("the time between rare calls is no outage, and leaves the assertion untested if one failed", () => {
   assert.equal(judge(traffic(10_000, () => false)), "passed");
-  assert.equal(judge(traffic(10_000, ({ at }) => at === 20_000 && failed)), "passed");
+  assert.equal(judge(traffic(10_000, ({ at }) => at === 20_000 && failed)), "untested");
   assert.equal(judge(traffic(10_000, () => failed)), "untested");
   assert.match(judge(traffic(20, () => failed).filter(({ began }) => Math.abs(began - start - 30_000) > 9_000)), /^untested: .* 1 s$/);
   assert.equal(judge(traffic(2_000, () => failed)), "failed: the table Things was unavailable for 18 s");
@@ -75,11 +76,32 @@ test("with random keys, random errors are no outage and lost partitions are one"
     const random = createSeededRandom(seed);
     const of = (everyMs: number, fails: (sent: Sent) => boolean) =>
       judge(traffic(everyMs, (sent) => fails(sent) && failed, () => random.integer(120)));
-    for (const [everyMs, rate] of [[50, 0.05], [50, 0.5], [200, 0.3], [200, 0.5], [1_000, 0.05], [1_000, 0.3]] as const) {
+    for (const [everyMs, rate] of [[50, 0.05], [50, 0.5], [200, 0.3], [200, 0.5], [200, 0.8], [1_000, 0.05], [1_000, 0.3], [1_000, 0.5]] as const) {
       assert.match(of(everyMs, () => random.chance(rate)), /^(passed|untested)$/, `seed ${seed}`);
     }
     assert.match(of(100, ({ kind, partition }) => kind === "write" && partition < 2), /^failed: writes to 50% .* (1[6-9]|20) s$/);
   }
+});
+
+test("with few calls, lost partitions never pass, and frequent random errors do not fail", () => {
+  for (let seed = 1; seed <= 100; seed++) {
+    const random = createSeededRandom(seed);
+    const of = (everyMs: number, fails: (sent: Sent) => boolean) =>
+      traffic(everyMs, (sent) => fails(sent) && failed, () => random.integer(120));
+    for (const lost of [of(1_000, ({ partition }) => partition < 2), of(1_000, ({ kind, partition }) => kind === "write" && partition < 2)]) {
+      assert.equal(judge(lost).startsWith("passed"), lost.every(({ status }) => status === 200), `seed ${seed}`);
+    }
+    for (const [everyMs, rate] of [[1_000, 0.5], [200, 0.8]] as const) {
+      assert.doesNotMatch(judge(of(everyMs, () => random.chance(rate))), /^failed/, `seed ${seed}`);
+    }
+  }
+});
+
+test("a rare call's failure passes if it was injected or throttled, or if writes show that the partition was available", () => {
+  const once = (effect: Parameters<typeof request>[3]) => judge(traffic(1_000, ({ at }) => at === 24_000 && effect));
+  assert.deepEqual([failed, { ...failed, disturbance: "error" }, { status: 400, error: "ThrottlingException" }].map(once),
+    ["untested", "passed", "passed"]);
+  assert.equal(judge(traffic(1_000, ({ kind }) => kind !== "write" && failed, (turn) => (turn === 24 ? 4 : 0))), "passed");
 });
 
 test("another region ends the outage of a global table's partition", () => {

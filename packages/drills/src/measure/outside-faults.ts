@@ -99,7 +99,7 @@ export function effectsOf(
   const own = { ...times, faultsEnded: ended, ended: next };
   const { recoveryMs } = computeCallStats(calls.filter((call) => call.ended <= next), own, [], false);
   const ownCalls = calls.filter((call) => call.began <= times.ended && (call.outcome === "completed" || isOwn(call)));
-  const { outages } = findOutages(ownCalls, unserved.filter(isOwn), { began, ended });
+  const { outages } = findOutages(ownCalls, unserved.filter(isOwn), { within: { began, ended } });
   const downMs = findEndpointOutages([fault], calls).map((period) => period.ended - period.began);
   return {
     ...outside, failed: during.filter(({ outcome }) => outcome === "failed").length,

@@ -59,7 +59,7 @@ export function computeCallStats(
     before: latencyOf(before),
     during: latencyOf(seen.filter((call) => !others.has(call))),
     after: latencyOf(after),
-    ...findOutages(seen, unserved),
+    ...findOutages(seen, unserved, { faults: { began: times.faultsBegan, ended: times.faultsEnded } }),
     trafficLosses, ...(doubtfulLoss && { doubtfulLoss }),
     recoveryMs: recoveryMs === null ? null : Math.max(recoveryMs, silentMs),
   };

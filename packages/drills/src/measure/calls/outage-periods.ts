@@ -4,7 +4,7 @@ import { findUnservedPeriods, type UnservedPeriod } from "@azimuth/runs/measures
 import type { Timed } from "../../evidence/drill-times.ts";
 import {
   aftermathMs, doubtfulOutageChanceMax, outageAttemptsMin, outageChanceMax, outageEdgeShare, outageIdleShareMax,
-  outageMsMin, outageNeighbours, quietMs,
+  outageMsMin, outageNeighbours, outageSurroundingsFactor, quietMs,
 } from "../../spec/thresholds.ts";
 import { durationOf } from "../raised-latency.ts";
 import { Times } from "../users/instance-activity.ts";
@@ -28,13 +28,39 @@ export function findOutagePeriods(
     const waits = waitsIn(period, isWholeTable);
     const hasWaited = 2 * waits.reduce((sum, wait) => sum + durationOf(wait), 0) > durationOf(period);
     const parts = splitAtIdleTime(period);
-    if (parts === undefined && (chance <= outageChanceMax || hasWaited)) return [{ ...period, isDoubtful: false }];
+    const isBeyondChance = chance <= outageChanceMax && errors.highestChanceOf(period) <= outageChanceMax;
+    if (parts === undefined && (isBeyondChance || hasWaited)) return [{ ...period, isDoubtful: false }];
     const certain = parts?.flatMap(judge) ?? waits.map((wait) => ({ ...wait, isDoubtful: false }));
     const isDoubtful = isWholeTable || chance <= doubtfulOutageChanceMax || errors.isSuspect(period);
     return isDoubtful ? [...certain, { ...period, isDoubtful }] : certain;
   };
   return groups.filter((group) => group.some(isAffected))
     .flatMap((group) => findUnservedPeriods(group, isAffected)).flatMap(judge);
+}
+
+/**
+ * Returns the periods between two successes of a group in which a call failed during the faults. Nothing shows that
+ * the group was available in them, so they are the upper bounds of its outages.
+ */
+export function findPossibleOutages(
+  group: readonly Access[], faults: Timed, counts: (failed: Access) => boolean,
+): readonly OutagePeriod[] {
+  const failed = group.filter((access) => !access.hasSucceeded && overlap(access, faults) && counts(access));
+  if (failed.length === 0) return [];
+  const served = group.filter(({ hasSucceeded }) => hasSucceeded).sort((one, other) => one.ended - other.ended);
+  const ends = new Times(served.map(({ ended }) => ended));
+  return [...Map.groupBy(failed, ({ began }) => ends.countUntil(began))].flatMap(([position, requests]) => {
+    const [before, after] = [served[position - 1], served[position]];
+    // A move to another region takes its time from the first failure, however long the group was idle before.
+    if (after !== undefined && after.region !== requests[0]?.region) return [];
+    const began = Math.max(faults.began, before?.ended ?? -Infinity);
+    const ended = Math.min(faults.ended, after?.ended ?? Infinity);
+    return ended - began < outageMsMin ? [] : [{ began, ended, requests, isDoubtful: true }];
+  });
+}
+
+export function overlap(one: Timed, other: Timed): boolean {
+  return one.began <= other.ended && one.ended >= other.began;
 }
 
 /** Leaves out the start and the end of an outage, because partitions fail and return at slightly different times. */
@@ -52,20 +78,30 @@ class RandomErrors {
   readonly #starts: readonly number[];
   readonly #unaffected: Times;
   readonly #recoveries: Times;
+  readonly #affectedStarts: readonly number[];
+  readonly #affected: Times;
+  readonly #affectedAttempts: Times;
+  readonly #successes: Times;
+  /** The unaffected accesses that follow or precede an affected one of their group. */
+  readonly #adjacent: Times;
 
   constructor(groups: readonly (readonly Access[])[]) {
-    const recoveries = groups.flatMap((group) =>
-      group.filter((access, at) => !isAffected(access) && isAffected(group[at - 1] ?? access)));
-    this.#starts = groups.flat().filter((access) => !isAffected(access)).map(({ began }) => began)
-      .sort((one, other) => one - other);
+    const startsOf = (selects: (access: Access, at: number, group: readonly Access[]) => boolean): readonly number[] =>
+      groups.flatMap((group) => group.filter(selects)).map(({ began }) => began).sort((one, other) => one - other);
+    const besideAffected = (...offsets: readonly number[]): Times => new Times(startsOf((access, at, group) =>
+      !isAffected(access) && offsets.some((offset) => isAffected(group[at + offset] ?? access))));
+    this.#starts = startsOf((access) => !isAffected(access));
     this.#unaffected = new Times(this.#starts);
-    this.#recoveries = new Times(recoveries.map(({ began }) => began));
+    this.#recoveries = besideAffected(-1);
+    this.#affectedStarts = startsOf(isAffected);
+    this.#affected = new Times(this.#affectedStarts);
+    this.#affectedAttempts = new Times(groups.flat().flatMap(({ began, affected }) => affected.map(() => began)));
+    this.#successes = new Times(startsOf(({ hasSucceeded }) => hasSucceeded));
+    this.#adjacent = besideAffected(-1, 1);
   }
 
   /** Returns how many series with as many failed attempts the whole run would have by chance. */
   chanceOf(period: Unserved): number {
-    const { length } = period.requests.flatMap(({ affected }) => affected).filter(({ began }) => began <= period.ended);
-    if (length < outageAttemptsMin) return 1;
     const middle = middleOf(period);
     const [first, last] = [this.#unaffected.countUntil(middle.began), this.#unaffected.countUntil(middle.ended)];
     // The errors may begin or end at any time, so the highest of several estimates counts.
@@ -73,7 +109,28 @@ class RandomErrors {
       { ...middle, began: this.#starts[first - 1 - count] ?? -Infinity },
       { ...middle, ended: this.#starts[last - 1 + count] ?? Infinity },
     ]).map((span) => (this.#recoveries.countIn(span) + 0.5) / (this.#unaffected.countIn(span) + 1));
-    return Math.max(1, this.#recoveries.countUntil(Infinity)) * Math.max(...rates) ** (length - 1);
+    return this.#chanceAt(Math.max(...rates), period);
+  }
+
+  /**
+   * Does the same with a high estimate from the successes between the nearby failures. Frequent errors leave so few
+   * successes that those before and after the fault would outweigh them.
+   */
+  highestChanceOf(period: Unserved): number {
+    const marginMs = outageSurroundingsFactor * durationOf(period);
+    const span = {
+      began: this.#affectedStarts[this.#affected.countUntil(period.began - marginMs)] ?? period.began,
+      ended: this.#affectedStarts[this.#affected.countUntil(period.ended + marginMs) - 1] ?? period.ended,
+    };
+    const rate = this.#adjacent.countIn(span) / (this.#unaffected.countIn(span) + 0.5);
+    // The rate cannot exceed the share of all attempts that failed, which includes the series itself.
+    const failures = this.#affectedAttempts.countIn(span) + 1;
+    return this.#chanceAt(Math.min(rate, failures / (failures + this.#successes.countIn(span))), period);
+  }
+
+  #chanceAt(rate: number, period: Unserved): number {
+    const { length } = period.requests.flatMap(({ affected }) => affected).filter(({ began }) => began <= period.ended);
+    return length < outageAttemptsMin ? 1 : Math.max(1, this.#recoveries.countUntil(Infinity)) * rate ** (length - 1);
   }
 
   /** Tells whether several calls failed, and nothing in the other groups looked random meanwhile. */

@@ -7,7 +7,7 @@ import type { Call } from "../../evidence/traffic/calls.ts";
 import type { Silence } from "../../evidence/traffic/segments.ts";
 import { quietMs } from "../../spec/thresholds.ts";
 import { durationOf } from "../raised-latency.ts";
-import { findOutagePeriods, middleOf, type OutagePeriod } from "./outage-periods.ts";
+import { findOutagePeriods, findPossibleOutages, middleOf, overlap, type OutagePeriod } from "./outage-periods.ts";
 import {
   accessesOf, accessKinds, hasFailedOrWaited, isAffected, type Access, type AccessKind,
 } from "./table-accesses.ts";
@@ -34,11 +34,18 @@ export interface Outages {
   readonly doubtfulOutage?: Outage;
 }
 
-/** `unserved` are the periods in which no router ran. `within` selects the outages that overlap it. */
-export function findOutages(calls: readonly Call[], unserved: readonly Silence[], within?: Timed): Outages {
+interface Scope {
+  /** Selects the outages that overlap it. */
+  readonly within?: Timed;
+  /** The time of the faults, in which an outage may have lasted longer than its calls show. */
+  readonly faults?: Timed;
+}
+
+/** `unserved` are the periods in which no router ran. */
+export function findOutages(calls: readonly Call[], unserved: readonly Silence[], scope: Scope): Outages {
   const tables = [...groupByEach(calls, (call) => call.tables)]
     .filter(([, own]) => unserved.length > 0 || own.some(({ attempts }) => attempts.some(hasFailedOrWaited)))
-    .map(([table, own]) => measureTable(table, accessesOf(table, own, unserved), within));
+    .map(([table, own]) => measureTable(table, accessesOf(table, own, unserved), scope));
   const all = (name: keyof (typeof tables)[number]): readonly Outage[] =>
     tables.flatMap((each) => each[name] ?? []).sort((one, other) => other.ms - one.ms);
   const [outages, writeOutages, [doubtfulOutage]] = [all("longest"), all("ofWrites"), all("doubtful")];
@@ -48,7 +55,7 @@ export function findOutages(calls: readonly Call[], unserved: readonly Silence[]
   };
 }
 
-function measureTable(table: string, accesses: readonly Access[], within: Timed | undefined) {
+function measureTable(table: string, accesses: readonly Access[], { within, faults }: Scope) {
   const kinds = accessKinds.map((kind) => accesses.filter((access) => access.kind === kind));
   const find = (groups: readonly (readonly Access[])[], isWholeTable = false): readonly OutagePeriod[] =>
     findOutagePeriods(groups, { isWholeTable }).filter((period) => within === undefined || overlap(period, within));
@@ -61,9 +68,20 @@ function measureTable(table: string, accesses: readonly Access[], within: Timed 
   };
   const ofWrites = longestOf(ofKinds.filter(({ requests }) => requests[0]?.kind === "write"));
   return {
-    longest: longestOf(all), doubtful: longestOf(all, true),
+    longest: longestOf(all), doubtful: longestOf(faults ? all.concat(findUpperBounds(accesses, faults)) : all, true),
     ofWrites: ofWrites && ofWrites.ms >= (longestOf(ofTable)?.ms ?? 0) + quietMs ? ofWrites : undefined,
   };
+}
+
+/** A success shows that its partition also serves the kinds of operation that need less. */
+function findUpperBounds(accesses: readonly Access[], faults: Timed): readonly OutagePeriod[] {
+  const ofParts = accessKinds.flatMap((kind, position) => {
+    const counts = (access: Access): boolean => access.kind === kind && access.mayLackPartition === true;
+    if (!accesses.some(counts)) return [];
+    const own = accesses.filter((access) => access.kind !== undefined && accessKinds.indexOf(access.kind) <= position);
+    return [own, ...byPartition(own)].flatMap((group) => findPossibleOutages(group, faults, counts));
+  });
+  return [...findPossibleOutages(accesses, faults, () => true), ...ofParts];
 }
 
 /** Each region of a global table has all its keys, so a success there ends the outage of any partition elsewhere. */
@@ -102,10 +120,6 @@ function extentOf(period: OutagePeriod, accesses: readonly Access[]): Omit<Outag
 
 function partitionsOf({ keys }: Access): readonly string[] {
   return keys.map(({ partition }) => partition);
-}
-
-function overlap(one: Timed, other: Timed): boolean {
-  return one.began <= other.ended && one.ended >= other.began;
 }
 
 /** Groups like `Map.groupBy`, but a member can have several names. */

@@ -8,7 +8,7 @@ import { injectedEffect } from "../../spec/legacy-names.ts";
 import { outageMsMin } from "../../spec/thresholds.ts";
 import { durationOf } from "../raised-latency.ts";
 
-/** These need different things: the disks of a quorum, a leader, and any one replica. */
+/** Each needs less than the one before it: the disks of a quorum, a leader, and any one replica. */
 export const accessKinds = ["write", "consistent read", "read"] as const;
 export type AccessKind = (typeof accessKinds)[number];
 
@@ -20,6 +20,8 @@ export interface Access extends Timed {
   /** Its keys, as far as their partitions are known. */
   readonly keys: readonly { readonly key: string; readonly partition: string }[];
   readonly hasSucceeded: boolean;
+  /** Whether an attempt failed as those to a lost partition do: it was neither rejected nor failed by injection. */
+  readonly mayLackPartition?: boolean;
   /** The attempts that failed or waited. */
   readonly affected: readonly Timed[];
   /** The attempt that waited for the database itself, and then succeeded. */
@@ -56,6 +58,8 @@ function accessOf(table: string, call: Call): Access {
   const [{ began }, { ended }] = [call, hasSucceeded ? last : call];
   return {
     began, ended, hasSucceeded, kind: kindOf(last), region: last.region, keys: keysOf(table, last),
+    mayLackPartition:
+      attempts.some((each) => (each.status === 0 || each.status >= 500) && injectedEffect(each) === null),
     affected: attempts.filter(hasFailedOrWaited),
     wait: hasSucceeded && hasFailedOrWaited(last) && injectedEffect(last) === null ? last : undefined,
   };

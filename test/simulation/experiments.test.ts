@@ -27,6 +27,12 @@ test("a hang costs one to two election timeouts, and a crash or a shutdown much 
   for (const run of runs) within(run.fullReplicationMs, 3_000, 4_500);
 });
 
+test("a few injected errors pass a limit on outages, although each partition gets few calls", async () => {
+  const steps = [{ fault: "responses", effect: "InternalServerError", percent: 10, for: "10s" }];
+  const [run] = await measure({ load: { kv: 10, retries: 0 }, steps, assertions: [{ outage: "1500ms" }] });
+  within(run?.failedPercent, 2, 20);
+});
+
 test("a node that returns at 40% or 70% of the capacity catches up in about the time of the work that it missed", async () => {
   const [light, heavy] = await measure({
     cluster: { serviceTime: "10ms", partitions: 6 }, load: { reads: "0%", itemSize: "100B", keys: 100 }, recovery: "30s",

@@ -31,6 +31,8 @@ export interface RouterLog {
   readonly hasDroppedBodies: boolean;
   readonly tables: Tables;
   readonly partitionOf: (item: ItemKey) => number | undefined;
+  /** Whether all steps only alter responses, so that no partition can have been lost. */
+  readonly hasOnlyResponseFaults: boolean;
 }
 
 const simulatedKinds = [
@@ -49,7 +51,7 @@ export function judgeRecord(
   const faultsBegan = record.steps.length === 0 ? loadEnded : measuredFrom;
   const faultsEnded = Math.max(faultsBegan, ...record.steps.map(({ ended }) => ended));
   const times = { began, faultsBegan, faultsEnded, ended: loadEnded };
-  const calls = ownCalls.map((request, number) => callOf(request, number, log))
+  const calls = ownCalls.map((request, number) => callOf(request, number, log, faults))
     .sort((one, other) => one.began - other.began);
   // An open-loop load cannot stop, so any fall in its traffic is planned.
   const stats = computeCallStats(calls, times, [], false);
@@ -79,20 +81,22 @@ export function needsRouterLog(assertion: Assertion): boolean {
 }
 
 /** Returns a request as the routers' logs would show it. */
-function callOf(request: RecordedRequest, number: number, { partitionOf }: RouterLog): Call {
+function callOf(request: RecordedRequest, number: number, log: RouterLog, faults: readonly Period[]): Call {
   const { operation, tables, items, began, ended, attempts } = request;
   const [client, keys, invocation] = ["load", items.map(({ key }) => key), String(number)];
   const partitions = items.flatMap((item) => {
-    const partition = partitionOf(item);
+    const partition = log.partitionOf(item);
     return partition === undefined ? [] : [{ table: item.table, partition }];
   });
+  // A client cannot see which of its errors and delays were injected.
+  const isInjected = log.hasOnlyResponseFaults && faults.some((fault) => fault.began <= ended && fault.ended >= began);
   return {
     client, operation, tables, keys, began, ended,
     outcome: attempts.at(-1)?.outcome === "completed" ? "completed" : "failed",
     attempts: attempts.map((attempt, position) => ({
       client, operation, tables, keys, number, invocation, requestId: invocation, attempt: position + 1,
       began: attempt.began, ended: attempt.ended, ...unseenByClient, ...responseOf(attempt),
-      ...(partitions.length === keys.length && { partitions }),
+      ...(partitions.length === keys.length && { partitions }), ...(isInjected && { disturbance: "unknown" }),
     })),
   };
 }

@@ -85,6 +85,8 @@ export async function performRun(point: Point, seed: number, hooks: RunHooks = {
   const { rate, tracksStaleness } = profileOf(point.load);
   const { requests = [], gaps = [], hasDroppedBodies = false } = logs ?? {};
   const partitionOf: RouterLog["partitionOf"] = (item) => locateItem(watch.groups, item);
+  const hasOnlyResponseFaults = point.nodeSteps.length === 0 &&
+    point.faults.every(({ fault }) => fault.kind === "answers" || fault.kind === "endpoint");
   return {
     times, rate, allEvents, hasControlQuorum, audit,
     steps: steps.spans,
@@ -96,7 +98,7 @@ export async function performRun(point: Point, seed: number, hooks: RunHooks = {
     events: watch.relate(allEvents),
     machines: usage,
     destroyedItems: audit === undefined ? 0 : audit.destroyedItems,
-    routerLog: { requests, gaps, hasDroppedBodies, tables, partitionOf },
+    routerLog: { requests, gaps, hasDroppedBodies, tables, partitionOf, hasOnlyResponseFaults },
     stepProblems: [...steps.problems, ...untested],
   };
 }

@@ -1,8 +1,11 @@
-// Tests which restarts of a host agent count as interference with a drill.
+// Tests which restarts of a host agent and which writes count as interference with a drill.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { consoleAgent, controlAgent } from "@azimuth/operator/request-record.ts";
 import type { LoggedFault } from "../src/evidence/logged-fault.ts";
 import { buildVerdict } from "../src/judge/build-verdict.ts";
+import { judgeWithInterference } from "../src/judge/interference.ts";
+import { key, request } from "./fixtures.ts";
 import { readCase } from "./recorded-histories.ts";
 
 test("a restart interferes with a step, unless a command caused it, and never with an old history's fault by hand", async () => {
@@ -15,4 +18,15 @@ test("a restart interferes with a step, unless a command caused it, and never wi
   const command: LoggedFault = { ...byHand, processes: [], spec: { kind: "command", command: "restart-host" } };
   assert.deepEqual([[step, restart], [step, command, restart], [byHand, restart]]
     .map((faults) => /ended early/.test(buildVerdict({ ...history, faults }).why ?? "")), [true, false, false]);
+});
+
+test("a reset withholds only the failure of an application's drill, and an edit also its pass", async () => {
+  const [history = assert.fail()] = await readCase("crash");
+  const verdict = buildVerdict(history);
+  const outcomesAfter = (client: string) => (["passed", "failed"] as const).map((outcome) => {
+    const requests = [request(0, "DeleteItem", key("a")), request(10, "DeleteItem", key("a"), { client })];
+    return judgeWithInterference({ ...history, log: { ...history.log, requests } },
+      ({ why }) => ({ ...verdict, outcome: why === undefined ? outcome : "none" })).outcome;
+  });
+  assert.deepEqual([controlAgent, consoleAgent].map(outcomesAfter), [["passed", "none"], ["none", "none"]]);
 });

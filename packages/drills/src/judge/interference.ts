@@ -1,6 +1,6 @@
 // Finds what someone else has done to a drill: ended one of its faults early, injected another, or written to its
 // tables. The run is then not the experiment that the drill describes, so it cannot fail. It can pass only despite an
-// additional fault.
+// additional fault, or a reset that the user's own tests may have made.
 import { durationText } from "@azimuth/harness/duration.ts";
 import { consoleAgent, controlAgent, type RequestRecord } from "@azimuth/operator/request-record.ts";
 import { requestKindOf } from "@azimuth/runs/record/recorded-request.ts";
@@ -13,15 +13,17 @@ import type { DrillVerdict } from "./drill-verdict.ts";
 
 /** Judges a history, and adds any interference to the reasons why the drill has no verdict. */
 export function judgeWithInterference(history: History, judge: (history: History) => DrillVerdict): DrillVerdict {
-  const { faults, times, isStopped } = history;
+  const { drill, faults, times, isStopped } = history;
   if (isStopped) return judge(history);
   const unplanned = faults.filter(({ isUnplanned, began, until }) =>
     isUnplanned && until > times.began && began < times.ended);
-  const found = findEarlyEnd(history) ?? findForeignWrite(history) ??
+  const found = findEarlyEnd(history) ?? findForeignWrite(history, { allowsResets: drill.load === undefined }) ??
     describeUnplanned(unplanned.find((fault) => faults.some((step) => weakens(fault, step))));
   if (found !== undefined) return judge(withReason(history, found));
-  const [verdict, additional] = [judge(history), describeUnplanned(unplanned[0])];
-  return additional === undefined || verdict.outcome === "passed" ? verdict : judge(withReason(history, additional));
+  const verdict = judge(history);
+  if (verdict.outcome === "passed") return verdict;
+  const additional = describeUnplanned(unplanned[0]) ?? findForeignWrite(history, { allowsResets: false });
+  return additional === undefined ? verdict : judge(withReason(history, additional));
 }
 
 function withReason(history: History, found: string): History {
@@ -64,7 +66,9 @@ export function describeUnplanned(found: LoggedFault | undefined): string | unde
  * A built-in load is the only writer of its tables. An application may have any number of clients, so only Azimuth's
  * own tools are known not to belong to it.
  */
-function findForeignWrite({ drill: { load }, scope, faults, log, readBack }: History): string | undefined {
+function findForeignWrite(
+  { drill: { load }, scope, faults, log, readBack }: History, { allowsResets }: { readonly allowsResets: boolean },
+): string | undefined {
   // Only an observation has no scope, and its test may reset the tables.
   if (scope === undefined) return undefined;
   const isOwn = load !== undefined && load.script === undefined
@@ -72,7 +76,7 @@ function findForeignWrite({ drill: { load }, scope, faults, log, readBack }: His
   const commands = faults.filter(({ spec }) => spec.kind === "command");
   const requests = [...log.requests, ...readBack?.log.requests ?? []].filter((request) =>
     isOwn(request) || !commands.some(({ began, ended }) => request.ended >= began && request.began <= ended));
-  return describeForeignWrite(requests, isOwn);
+  return describeForeignWrite(requests.filter(({ client }) => !allowsResets || !client.endsWith(controlAgent)), isOwn);
 }
 
 export function describeForeignWrite(requests: readonly RequestRecord[], isOwn = isOfNoTool): string | undefined {

@@ -118,6 +118,23 @@ test("a suspended holder loses its claim and its faults, and does not affect the
   assert.deepEqual(await ids(), ["pause node-2"]);
 });
 
+test("an expired claim continues on a new connection, unless someone else has held the cluster meanwhile", async () => {
+  const { deps, pass, changedClock } = await setUp();
+  const sendClaim: typeof deps.sendClaim = async (request) => (request.isRenewal ? { status: 502, body: {} } : deps.sendClaim(request));
+  const claim = await Claim.take({ ...deps, sendClaim, clock: changedClock({ every: () => ({ cancel() {} }) }) }, "the first") as Claim;
+  await pass(claimLeaseMs);
+  assert.equal(await claim.isHeld(), true);
+  await pass(claimLeaseMs);
+  await (await Claim.take(deps, "the second") as Claim).release();
+  assert.equal(await claim.isHeld(), false);
+});
+
+test("a pause that another step ends has its true duration", async () => {
+  const { faults, why } = await (await setUp()).run([{ atMs: 0, fault: { ...kill.fault, kind: "pause" } }, { ...kill, atMs: 2_000 }]);
+  assert.match(why ?? "", undisturbed);
+  assert.match(faults[0]?.fault ?? "", /paused for (1\.9|2) s$/);
+});
+
 test("a malformed claim is rejected", async () => {
   assert.match((await (await setUp()).post("/claim", { id: "a", holder: 7 })).problems.join(), /A claim needs an "id"/);
 });

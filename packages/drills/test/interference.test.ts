@@ -5,7 +5,7 @@ import { consoleAgent, controlAgent } from "@azimuth/operator/request-record.ts"
 import type { LoggedFault } from "../src/evidence/logged-fault.ts";
 import { buildVerdict } from "../src/judge/build-verdict.ts";
 import { judgeWithInterference } from "../src/judge/interference.ts";
-import { key, request } from "./fixtures.ts";
+import { key, request, start } from "./fixtures.ts";
 import { readCase } from "./recorded-histories.ts";
 
 test("a restart interferes with a step, unless a command caused it, and never with an old history's fault by hand", async () => {
@@ -29,4 +29,17 @@ test("a reset withholds only the failure of an application's drill, and an edit 
       ({ why }) => ({ ...verdict, outcome: why === undefined ? outcome : "none" })).outcome;
   });
   assert.deepEqual([controlAgent, consoleAgent].map(outcomesAfter), [["passed", "none"], ["none", "none"]]);
+});
+
+test("a loss of traffic counts against a built-in load only if the load's own calls have stopped", async () => {
+  const [history = assert.fail()] = await readCase("crash");
+  const calls = (client: string, count: number, everyMs: number) =>
+    Array.from({ length: count }, (_, at) => request(at * everyMs, "GetItem", key("a"), { client }));
+  const failed = { outcome: "failed", guarantees: [], stats: { trafficLosses: [{ kind: "collapsed" }] } };
+  const blamesOther = (ownCalls: number) => /not part of the drill/.test(judgeWithInterference({
+    ...history, service: undefined, drill: { ...history.drill, load: { name: "counter", perSecond: 5 } },
+    times: { began: start, faultsBegan: start + 10_000, faultsEnded: start + 20_000, ended: start + 30_000 },
+    log: { ...history.log, requests: [...calls("azimuth-drill counter", ownCalls, 200), ...calls("boto3", 300, 50)] },
+  }, ({ why }) => ({ ...failed, why }) as never).why ?? "");
+  assert.deepEqual([150, 70].map(blamesOther), [true, false]);
 });

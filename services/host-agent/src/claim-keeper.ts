@@ -7,11 +7,14 @@ import { fieldOf, stringAt } from "@azimuth/operator/json-fields.ts";
 import type { FaultManager } from "./fault-manager.ts";
 
 const holderLengthMax = 200;
+const formerIdsMax = 1000;
 
 export class ClaimKeeper {
   readonly #clock: Clock;
   readonly #faults: FaultManager;
   #claim: { readonly id: string; readonly holder: string; readonly expiry: Timer } | undefined;
+  /** The ids of the latest claims, oldest first. One that has expired may continue only if no other has followed it. */
+  readonly #ids: string[] = [];
 
   constructor(clock: Clock, faults: FaultManager) {
     this.#clock = clock;
@@ -29,7 +32,11 @@ export class ClaimKeeper {
       if (known?.id === id) this.#end();
     } else if (known !== undefined && known.id !== id) {
       return failure(409, `The cluster is in use by ${known.holder}: wait for it, or end it first.`);
+    } else if (this.#ids.includes(id) && this.#ids.at(-1) !== id) {
+      return failure(409, "Someone else has used the cluster since.");
     } else {
+      if (this.#ids.at(-1) !== id) this.#ids.push(id);
+      if (this.#ids.length > formerIdsMax) this.#ids.shift();
       known?.expiry.cancel();
       const expiry = this.#clock.after(claimLeaseMs, () => this.#end());
       this.#claim = { id, holder: holder.slice(0, holderLengthMax), expiry };

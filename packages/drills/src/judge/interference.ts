@@ -6,7 +6,8 @@ import { consoleAgent, controlAgent, type RequestRecord } from "@azimuth/operato
 import { requestKindOf } from "@azimuth/runs/record/recorded-request.ts";
 import type { History } from "../evidence/history.ts";
 import { interruptionText, type LoggedFault } from "../evidence/logged-fault.ts";
-import { isOfApplication } from "../evidence/traffic/calls.ts";
+import { callsOf, isOfApplication } from "../evidence/traffic/calls.ts";
+import { findTrafficLosses } from "../measure/calls/traffic-loss.ts";
 import { describeForgottenFaults } from "../measure/outside-faults.ts";
 import { describeStepFault } from "../spec/drill.ts";
 import type { DrillVerdict } from "./drill-verdict.ts";
@@ -22,7 +23,8 @@ export function judgeWithInterference(history: History, judge: (history: History
   if (found !== undefined) return judge(withReason(history, found));
   const verdict = judge(history);
   if (verdict.outcome === "passed") return verdict;
-  const additional = describeUnplanned(unplanned[0]) ?? findForeignWrite(history, { allowsResets: false });
+  const additional = describeUnplanned(unplanned[0]) ?? findForeignWrite(history, { allowsResets: false }) ??
+    findDepartedClient(history, verdict);
   return additional === undefined ? verdict : judge(withReason(history, additional));
 }
 
@@ -71,8 +73,7 @@ function findForeignWrite(
 ): string | undefined {
   // Only an observation has no scope, and its test may reset the tables.
   if (scope === undefined) return undefined;
-  const isOwn = load !== undefined && load.script === undefined
-    ? ({ client }: RequestRecord) => client.includes("azimuth-drill ") : isOfNoTool;
+  const isOwn = load !== undefined && load.script === undefined ? isOfBuiltInLoad : isOfNoTool;
   const commands = faults.filter(({ spec }) => spec.kind === "command");
   const requests = [...log.requests, ...readBack?.log.requests ?? []].filter((request) =>
     isOwn(request) || !commands.some(({ began, ended }) => request.ended >= began && request.began <= ended));
@@ -88,6 +89,23 @@ export function describeForeignWrite(requests: readonly RequestRecord[], isOwn =
       `${request.operation}.`;
   }
   return undefined;
+}
+
+/** A client that the drill did not start may have ended for reasons of its own. */
+function findDepartedClient(
+  { drill: { load }, application, service, log, times }: History, { stats, guarantees }: DrillVerdict,
+): string | undefined {
+  const hasOnlyBuiltInLoad = load !== undefined && load.script === undefined && !application && !service;
+  const isViolated = guarantees.some(({ result }) => result === "violated");
+  if (!hasOnlyBuiltInLoad || isViolated || stats.trafficLosses.length === 0) return undefined;
+  const all = log.requests.filter((each) => isOfApplication(each) && each.began >= times.began);
+  const own = all.filter(isOfBuiltInLoad);
+  if (own.length === all.length || findTrafficLosses(callsOf(own), times).length > 0) return undefined;
+  return "The traffic of a client that is not part of the drill fell or stopped, and the cause is unknown.";
+}
+
+function isOfBuiltInLoad({ client }: RequestRecord): boolean {
+  return client.includes("azimuth-drill ");
 }
 
 function isOfNoTool({ client }: RequestRecord): boolean {

@@ -16,6 +16,7 @@ export interface ClaimRequest {
   readonly id: string;
   /** The holder's name within a sentence, such as "the console's tour"; null releases the claim. */
   readonly holder: string | null;
+  /** Whether it may use an open connection. After a suspension, the agent has closed that. */
   readonly isRenewal?: boolean;
 }
 
@@ -62,8 +63,14 @@ export class Claim {
 
   /** Returns whether the holder may still act. It asks the cluster only if the claim may have expired. */
   async isHeld(): Promise<boolean> {
-    if (this.#timer !== undefined && this.#deps.clock.now() - this.#renewedAt >= claimLeaseMs) await this.#renew();
+    // A renewal that was sent before a suspension proves nothing.
+    if (this.#mayHaveExpired()) await this.#renewal;
+    if (this.#mayHaveExpired()) await this.#renew();
     return this.loss === undefined;
+  }
+
+  #mayHaveExpired(): boolean {
+    return this.#timer !== undefined && this.#deps.clock.now() - this.#renewedAt >= claimLeaseMs;
   }
 
   async release(): Promise<void> {
@@ -75,7 +82,8 @@ export class Claim {
 
   #renew(): Promise<void> {
     const sentAt = this.#deps.clock.now();
-    return (this.#renewal ??= this.#deps.sendClaim({ ...this.#request, isRenewal: true }).then(({ status, body }) => {
+    const isRenewal = !this.#mayHaveExpired();
+    return (this.#renewal ??= this.#deps.sendClaim({ ...this.#request, isRenewal }).then(({ status, body }) => {
       this.#renewal = undefined;
       this.#renewedAt = sentAt;
       if (status !== 409) return;

@@ -41,7 +41,9 @@ export function correctOwn(own: OwnFault, all: readonly OwnFault[], record: read
   // The drill itself holds a fault on instances, and an agent that has restarted has lost its part of the record.
   const isWhole = !logged.instances?.length &&
     logged.processes.every((name) => parts.some(({ processes }) => processes.includes(name)));
-  const isShorter = isWhole && isEarly(ended) && parts.some((part) => part.interruption !== undefined);
+  // A pause also ends when its process is killed, which the agents do not record as an interruption.
+  const isShorter = isWhole && isEarly(ended) &&
+    parts.some((part) => part.interruption !== undefined || part.fault.kind === "pause");
   const whole = isShorter ? `${describeStepFault(spec)} for ${durationText(ended - began)}` : logged.fault;
   const isPartial = interruption !== undefined && (!isShorter || interruption.at < ended - clockErrorMs);
   const fault = isPartial ? `${whole}, but partly for only ${durationText(Math.max(0, interruption.at - began))}`

@@ -80,6 +80,7 @@ export class Turn {
   #run(): void {
     if (this.#stopped) return;
     this.#context.counters.turns++;
+    this.#context.catchUpWindow.beginBatch();
     for (const { from, message } of this.#inbox.splice(0)) this.#handle(from, message);
     const touched = this.#touched;
     this.#touched = [];

@@ -215,5 +215,19 @@ test("a group that was refused has its turn before another sends again, unless i
   inflight = 100;
   assert.deepEqual(ask(other), [false]);
   clock.advance(11_000);
+  window.beginBatch();
   assert.deepEqual(ask(busy), [true]);
+});
+
+test("slow reads of a backlog are spread over several batches, each with at least one append", () => {
+  const clock = new VirtualClock();
+  const window = new CatchUpWindow(clock, 100);
+  const group = { id: 1, raft: { inflightBytesTo: () => 0 } } as unknown as Group;
+  const appendsAt = (readMs: number): number => {
+    window.beginBatch();
+    let appends = 0;
+    for (; appends < 8 && window.admits(group, 3); appends++) clock.advance(readMs);
+    return appends;
+  };
+  assert.deepEqual([1, 30, 300, 1].map(appendsAt), [8, 2, 1, 8]);
 });

@@ -13,6 +13,8 @@ import { nodeOfReplica } from "../host-api.ts";
 const inflightMsMax = 10_000;
 /** The time after which a group that has not asked again loses its turn. */
 const turnMsMax = 1000;
+/** Reads of the log block the event loop. On a busy machine, a whole window would take longer than an election. */
+const batchMsMax = 50;
 
 interface NodeWindow {
   readonly sentByGroup: Map<Group, { readonly to: ReplicaId; readonly at: number }>;
@@ -25,10 +27,16 @@ export class CatchUpWindow {
   readonly #clock: Clock;
   readonly #bytesMax: number;
   readonly #windowByNode = new Map<number, NodeWindow>();
+  #firstAdmittedAt = Infinity;
 
   constructor(clock: Clock, bytesMax: number) {
     this.#clock = clock;
     this.#bytesMax = bytesMax;
+  }
+
+  /** Must be called before the host handles a batch of messages. */
+  beginBatch(): void {
+    this.#firstAdmittedAt = Infinity;
   }
 
   /** Returns whether a leader may send one more append. */
@@ -41,10 +49,11 @@ export class CatchUpWindow {
       servedInRound.clear();
     }
     refusedAtByGroup.delete(group.id);
-    if (inflightBytes(window, now) >= this.#bytesMax) {
+    if (now - this.#firstAdmittedAt > batchMsMax || inflightBytes(window, now) >= this.#bytesMax) {
       refusedAtByGroup.set(group.id, now);
       return false;
     }
+    this.#firstAdmittedAt = Math.min(this.#firstAdmittedAt, now);
     servedInRound.add(group.id);
     sentByGroup.set(group, { to, at: now });
     return true;

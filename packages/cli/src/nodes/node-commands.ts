@@ -28,7 +28,8 @@ export async function runNodeCommand(context: CommandContext, command: NodeComma
   const directory = dataDirectory(invocation, where.data);
   const line = (words: string): string =>
     `${invocation.line(words, directory)}${where.console === undefined ? "" : ` --console ${where.console}`}`;
-  const deps: ProgressDeps = { print, now, wait, line, status: () => cluster.status() };
+  // A client knows only the nodes that existed when it was created, and a new node reports its own progress.
+  const deps: ProgressDeps = { print, now, wait, line, status: async () => connect(context, where).status() };
   const local: LocalDeps = { ...deps, fetchJson: fetchJsonOf(directory), directory };
   switch (command.kind) {
     case "drain-node":

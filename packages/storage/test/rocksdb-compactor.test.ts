@@ -11,8 +11,8 @@ const keys = Array.from({ length: 12_000 }, (_, at) => `i${100_000 + at}-item`);
 const value = "v".repeat(100);
 
 /** Writes a table between two other keys. */
-async function load(engine: Engine): Promise<void> {
-  await write(engine, put("h", "before"), put("k", "after"), ...keys.map((key) => put(key, value)));
+async function load(engine: Engine, stored = value): Promise<void> {
+  await write(engine, put("h", "before"), put("k", "after"), ...keys.map((key) => put(key, stored)));
 }
 
 async function poll(engine: Engine, start: string, end: string, reverse = false): Promise<void> {
@@ -34,7 +34,8 @@ for (const isEncrypted of [false, true]) {
     for (const place of ["memory", "files"]) {
       test(`${what} in ${place} are removed from an idle engine${suffix}`, async (context) => {
         const { engine, entries, settle } = await openBench(context, { isEncrypted });
-        await load(engine);
+        // RocksDB estimates a range in memory from a random skip list, so the size must be far above the threshold.
+        await load(engine, place === "memory" ? value.repeat(15) : value);
         if (place === "files") await flush(engine);
         await write(engine, ...operations);
         await settle();

@@ -27,7 +27,7 @@ const exceptions: readonly (readonly [paths: RegExp, words: RegExp])[] = [
   [/^packages\/(control-plane|cluster|partition)\/|table-(commands|requests)|run-export/, /^patience$/],
   // JSON members of the request log, of a response fault and of a host agent's process list.
   [/test\/|request-record|recorded-request|trace-(types|routes)|request-faults|response-faults|faults\/src\/catalog/, /^(disturbance|hindrances)$/],
-  [/fault-(evidence|impairments)/, /^disturbance$/],
+  [/fault-(evidence|impairments)|judge-record/, /^disturbance$/],
   [/unanswered-calls/, /^(disturbance|hindrances)$/],
   [/host-agent\/|agent-commands|collect-status|action-outcome/, /^last words$/],
   // Deprecated members of the library's verdict, and the old name of a drill and a lesson.

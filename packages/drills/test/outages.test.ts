@@ -76,7 +76,8 @@ test("with random keys, random errors are no outage and lost partitions are one"
     const random = createSeededRandom(seed);
     const of = (everyMs: number, fails: (sent: Sent) => boolean) =>
       judge(traffic(everyMs, (sent) => fails(sent) && failed, () => random.integer(120)));
-    for (const [everyMs, rate] of [[50, 0.05], [50, 0.5], [200, 0.3], [200, 0.5], [200, 0.8], [1_000, 0.05], [1_000, 0.3], [1_000, 0.5]] as const) {
+    const loads = [[50, 0.05], [50, 0.5], [200, 0.3], [200, 0.5], [200, 0.8], [1_000, 0.05], [1_000, 0.3], [1_000, 0.5]] as const;
+    for (const [everyMs, rate] of loads) {
       assert.match(of(everyMs, () => random.chance(rate)), /^(passed|untested)$/, `seed ${seed}`);
     }
     assert.match(of(100, ({ kind, partition }) => kind === "write" && partition < 2), /^failed: writes to 50% .* (1[6-9]|20) s$/);
@@ -88,7 +89,8 @@ test("with few calls, lost partitions never pass, and frequent random errors do 
     const random = createSeededRandom(seed);
     const of = (everyMs: number, fails: (sent: Sent) => boolean) =>
       traffic(everyMs, (sent) => fails(sent) && failed, () => random.integer(120));
-    for (const lost of [of(1_000, ({ partition }) => partition < 2), of(1_000, ({ kind, partition }) => kind === "write" && partition < 2)]) {
+    const whole = of(1_000, ({ partition }) => partition < 2);
+    for (const lost of [whole, of(1_000, ({ kind, partition }) => kind === "write" && partition < 2)]) {
       assert.equal(judge(lost).startsWith("passed"), lost.every(({ status }) => status === 200), `seed ${seed}`);
     }
     for (const [everyMs, rate] of [[1_000, 0.5], [200, 0.8]] as const) {

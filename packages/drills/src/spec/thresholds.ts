@@ -46,7 +46,7 @@ export const doubtfulOutageChanceMax = 0.05;
 /** The rate of random errors is estimated from the calls during the series, and this many on one side of it. */
 export const outageNeighbours = [4, 20];
 /** A second estimate uses the failures within this multiple of the series' duration on both sides. */
-export const outageSurroundingsFactor = 2;
+export const outageMarginFactor = 2;
 /** Fewer failures in a row may come from a rate of errors that is too low to estimate. */
 export const outageAttemptsMin = 3;
 /** A pause between two failed calls does not count if it would be a larger share of the outage. */

@@ -36,11 +36,11 @@ test("other rules of `ignore` change the verdict", () => {
 });
 
 test("interference turns a failure into no verdict, and adds a warning to a pass", () => {
-  const disturbed = { ...history, interference: "Someone interfered." };
-  const [failing, passing] = [disturbed, { ...disturbed, ignore: [{ attribute: "list" }] }].map((each) => judgeCallsHistory(each));
+  const affected = { ...history, interference: "Someone interfered." };
+  const [failing, passing] = [affected, { ...affected, ignore: [{ attribute: "list" }] }].map((each) => judgeCallsHistory(each));
   assert.deepEqual([failing?.outcome, failing?.problems, passing?.outcome], ["none", [], "passed"]);
   assert.deepEqual([failing?.scenarios[0]?.calls?.gap?.message, passing?.scenarios[0]?.calls?.warnings.at(-1)],
-    [disturbed.interference, disturbed.interference]);
+    [affected.interference, affected.interference]);
 });
 
 test("a finding that the run did not repeat gives neither a problem nor a pass", () => {

@@ -17,7 +17,8 @@ async function watch(faultAtMs: number, operation: string): Promise<string | und
     clock, listFaults: async () => [],
     listEndedFaults: async () => [{ id: "a", fault: { kind: "kill", target: "az-1" }, processes: ["node-1"], since, ended: since + 100 }],
     readRequests: async ({ "router-1": after = 0 }) =>
-      [{ router: "router-1", run: "1", detail: "outline", now: clock.wallNow(), missed: 0, newest: log.length, requests: log.slice(after) }],
+      [{ router: "router-1", run: "1", detail: "outline", now: clock.wallNow(), missed: 0,
+        newest: log.length, requests: log.slice(after) }],
   });
   send("service", "DeleteItem");
   send(consoleAgent, operation);

@@ -4,7 +4,7 @@ import { findUnservedPeriods, type UnservedPeriod } from "@azimuth/runs/measures
 import type { Timed } from "../../evidence/drill-times.ts";
 import {
   aftermathMs, doubtfulOutageChanceMax, outageAttemptsMin, outageChanceMax, outageEdgeShare, outageIdleShareMax,
-  outageMsMin, outageNeighbours, outageSurroundingsFactor, quietMs,
+  outageMsMin, outageNeighbours, outageMarginFactor, quietMs,
 } from "../../spec/thresholds.ts";
 import { durationOf } from "../raised-latency.ts";
 import { Times } from "../users/instance-activity.ts";
@@ -117,7 +117,7 @@ class RandomErrors {
    * successes that those before and after the fault would outweigh them.
    */
   highestChanceOf(period: Unserved): number {
-    const marginMs = outageSurroundingsFactor * durationOf(period);
+    const marginMs = outageMarginFactor * durationOf(period);
     const span = {
       began: this.#affectedStarts[this.#affected.countUntil(period.began - marginMs)] ?? period.began,
       ended: this.#affectedStarts[this.#affected.countUntil(period.ended + marginMs) - 1] ?? period.ended,

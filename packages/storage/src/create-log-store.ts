@@ -192,11 +192,11 @@ class Store implements LogStore {
 
   /** Each deletion is durable before the next begins, so that a power cut leaves no hole in the log. */
   #discardOldest(): void {
-    this.#dead[0]?.file.discard((error) => {
+    this.#dead[0]?.file.discard((failure) => {
       if (this.#closed) return;
+      if (failure !== undefined) return this.#options.onFatal(failure);
       this.#dead.shift();
-      if (error === undefined) this.#discardOldest();
-      else this.#options.onFatal(error);
+      this.#discardOldest();
     });
   }
 

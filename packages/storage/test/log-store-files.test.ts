@@ -81,6 +81,20 @@ test("segments are begun and deleted without blocking calls, and a deletion wait
     store.close();
   }));
 
+test("no later segment is deleted after a deletion has failed", () =>
+  withDirectory(async (directory) => {
+    const errors: string[] = [];
+    const onFatal = (error: Error) => void errors.push(error.message);
+    const unlinkSync = (path: fs.PathLike) => (errors.length === 0 ? assert.fail("EIO") : fs.unlinkSync(path));
+    const files = createRealFiles({ directory, onFatal, system: { platform: process.platform, fs: { ...fs, unlinkSync } } });
+    const store = createLogStore({ files, log: silentLogger, onFatal, segmentBytes: 1000 });
+    await append(store, { group: 1, create: { replica: 1 } });
+    for (let index = 1; index <= 3; index++) await append(store, write(index, 1000));
+    await append(store, { group: 1, compact: { index: 3, term: 1 } });
+    assert.deepEqual([errors, files.list().length], [["EIO"], 4]);
+    store.close();
+  }));
+
 test("a closed log leaves no preallocated bytes behind", () =>
   withDirectory(async (directory) => {
     const store = open(directory);

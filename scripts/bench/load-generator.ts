@@ -4,6 +4,7 @@
 import { DynamoConnection, type DynamoTarget } from "./dynamo-client.ts";
 import { EtcdClient } from "./etcd-client.ts";
 import { etcdValue, itemCount, keyName, requestOf, type OperationName } from "./operations.ts";
+import { percentile, withOmittedRequests } from "./report.ts";
 
 export type LoadTarget =
   | ({ readonly kind: "dynamodb"; readonly items?: number } & DynamoTarget)
@@ -26,6 +27,7 @@ export interface LoadResult {
   readonly seconds: number;
   readonly p50Ms: number;
   readonly p99Ms: number;
+  readonly correctedP99Ms: number;
 }
 
 export type LoadResponse = { readonly result: LoadResult } | { readonly error: string };
@@ -69,9 +71,11 @@ async function run(order: LoadOrder): Promise<LoadResult> {
     for (const caller of callers) caller.close();
   }
   const took = performance.now() - began;
-  latencies.sort((left, right) => left - right);
-  const at = (share: number): number => latencies[Math.floor(share * (latencies.length - 1))] as number;
-  return { operations: latencies.length, seconds: took / 1000, p50Ms: at(0.5), p99Ms: at(0.99) };
+  const corrected = withOmittedRequests(latencies, (took * connections) / latencies.length);
+  return {
+    operations: latencies.length, seconds: took / 1000,
+    p50Ms: percentile(latencies, 0.5), p99Ms: percentile(latencies, 0.99), correctedP99Ms: percentile(corrected, 0.99),
+  };
 }
 
 function createCaller(target: LoadTarget, operation: OperationName, position: number): Caller {

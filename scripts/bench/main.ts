@@ -484,6 +484,7 @@ async function measure(system: Labelled, operation: OperationName): Promise<Cell
     perSecond: result.operations / result.seconds,
     p50Ms: result.p50Ms,
     p99Ms: result.p99Ms,
+    correctedP99Ms: result.correctedP99Ms,
     cpuMicroseconds: used / result.operations,
     operations: result.operations,
   };

@@ -8,6 +8,8 @@ export interface Cell {
   readonly perSecond: number;
   readonly p50Ms: number;
   readonly p99Ms: number;
+  /** The p99, corrected for coordinated omission. */
+  readonly correctedP99Ms: number;
   /** User and system time of all server processes, per operation. */
   readonly cpuMicroseconds: number;
   readonly operations: number;
@@ -33,7 +35,7 @@ export function resultTable(cells: readonly Cell[], latencies: readonly Latency[
     `1 KB items, ${connections} connections, medians of ${rounds} round(s) of ${seconds} s`,
     "",
     "operation".padEnd(28) + "system".padEnd(16)
-      + inColumns(["ops/s", "p50 ms", "p99 ms", "CPU µs/op", "of rounds", "first/this", "of rounds"]),
+      + inColumns(["ops/s", "p50 ms", "p99 ms", "corrected", "CPU µs/op", "of rounds", "first/this", "of rounds"]),
   ];
   for (const [operation, all] of Map.groupBy(cells, (cell) => cell.operation)) {
     const first = all.filter(({ system }) => system === all[0]?.system).map((cell) => cell.cpuMicroseconds);
@@ -44,6 +46,7 @@ export function resultTable(cells: readonly Cell[], latencies: readonly Latency[
         of((cell) => cell.perSecond).toFixed(0),
         of((cell) => cell.p50Ms).toFixed(2),
         of((cell) => cell.p99Ms).toFixed(2),
+        of((cell) => cell.correctedP99Ms).toFixed(2),
         median(cpu).toFixed(0),
         spread(cpu, 0),
         ...(system === all[0]?.system ? [] : compare(first, cpu)),
@@ -82,4 +85,18 @@ export function median(values: readonly number[]): number {
   const middle = Math.floor(sorted.length / 2);
   if (sorted.length % 2 === 1) return sorted[middle] as number;
   return ((sorted[middle - 1] as number) + (sorted[middle] as number)) / 2;
+}
+
+export function percentile(values: readonly number[], share: number): number {
+  return Float64Array.from(values).sort()[Math.floor(share * (values.length - 1))] as number;
+}
+
+/**
+ * Corrects latencies for coordinated omission, as wrk does. A client that waits for a slow response omits the requests
+ * that it would have sent meanwhile, one in each `intervalMs`. They are added, each with the rest of that wait.
+ */
+export function withOmittedRequests(latenciesMs: readonly number[], intervalMs: number): readonly number[] {
+  const all = [...latenciesMs];
+  for (const ms of latenciesMs) for (let rest = ms - intervalMs; rest > intervalMs; rest -= intervalMs) all.push(rest);
+  return all;
 }

@@ -84,7 +84,7 @@ test("compared clusters serve equally many operations, as many as the one that o
   const served: string[] = [];
   const load = async (name: keyof typeof perSecond, { seconds = 0, operations = seconds * perSecond[name] }: LoadLength) => {
     served.push(`${name} ${operations}`);
-    return { operations, seconds, p50Ms: 0, p99Ms: 0 };
+    return { operations, seconds, p50Ms: 0, p99Ms: 0, correctedP99Ms: 0 };
   };
   for (const round of [0, 1]) await takeTurns({ systems: ["fast", "slow"] as const, seconds: 2, load }, round);
   assert.deepEqual(served, ["fast 2000", "slow 2000", "slow 1400", "fast 1400"]);

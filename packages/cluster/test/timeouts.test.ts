@@ -13,6 +13,9 @@ const position = { token: "0".repeat(16) };
 const read = { kind: "point-read", operation: "GetItem", tableId: 1, position, consistent: false } as never;
 const scan = { kind: "range-read", operation: "Scan", tableId: 1, start: new Uint8Array(0), consistent: false } as never;
 
+const permitOf = (expectedBytes: number) =>
+  ({ expectedBytes, requeuedMs: 0, acquire: () => true, release() {}, setWaiting() {}, suspend() {}, onServed() {} });
+
 /** The nodes respond after these delays. */
 function setUp(delaysMs: readonly number[], status: string | readonly string[] = "ok") {
   const clock = new ManualClock();
@@ -38,7 +41,7 @@ function setUp(delaysMs: readonly number[], status: string | readonly string[] =
     clock, sent, results,
     read: (more = {}) => dispatcher.read(read, position.token, { ...context, ...more }, (result) => results.push(result)),
     batch: () => dispatcher.batch({ partition: 3, method: "index", body: encodeBody({}) }, Infinity, (result) => results.push(result)),
-    scan: () => dispatcher.read(scan, position.token, { ...context, expectedBytes: 1 << 20 }, (result) => results.push(result)),
+    scan: () => dispatcher.read(scan, position.token, { ...context, permit: permitOf(1 << 20) }, (result) => results.push(result)),
     write: (operation = "PutItem") =>
       dispatcher.write({ kind: "write", operation, tableId: 1, position } as never, context, (result) => results.push(result)),
   };

@@ -37,8 +37,7 @@ export const comparedPerSlice = 2_000_000;
 export const filteredFirstFrom = 128;
 /** Items fetched at a time for the entries of a local index: the entries may be small and the items large. */
 export const fetchedItemsMax = 32;
-/** How long idempotency records are kept at least. Records of one generation (age group) are deleted together. */
-export const recordsKeptMs = 120_000;
+/** Idempotency records of one generation (age group) are deleted together. */
 export const generationLastsMs = 60_000;
 
 /** Changes that wait for a global index, before writes to the table are throttled. */
@@ -54,8 +53,6 @@ export const queueBatchBytes = 512 << 10;
 export const queueRetryPauseMs = 50;
 /** The size limit of an item collection (items and local index entries of one partition key): 10 GB. */
 export const collectionBytesMax = 10 * 2 ** 30;
-/** How long a split may hold writes back while the index queue drains. */
-export const sealedMsMax = 1000;
 /** Pause after a split gave up waiting for the indexes. */
 export const sealTimeoutPauseMs = 10_000;
 /** Queued changes above which a split does not start holding writes back. A backfill stays below this. */

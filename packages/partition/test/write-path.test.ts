@@ -3,7 +3,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { firstToken } from "@azimuth/placement/token.ts";
 import { idempotencyKey } from "@azimuth/storage/keys/idempotency-key.ts";
-import { generationLastsMs, recordsKeptMs } from "../src/limits.ts";
+import { recordsKeptMs } from "@azimuth/rpc/request-timeouts.ts";
+import { generationLastsMs } from "../src/limits.ts";
 import { Partition } from "../src/partition.ts";
 import { PartitionBench, table } from "./partition-bench.ts";
 

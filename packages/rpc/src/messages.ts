@@ -155,4 +155,6 @@ export interface NoticeMessage {
   readonly kind: "notice";
   readonly topic: string;
   readonly body: Uint8Array;
+  /** The `queuedMs` of a request that the notice relays. It is not sent either. */
+  readonly queuedMs?: number | undefined;
 }

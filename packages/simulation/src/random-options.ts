@@ -97,7 +97,7 @@ export interface RandomOptions {
   readonly zoneLeftDown: number;
   /** The fault that never ends, in the scenarios `lasting` and `compound`. */
   readonly lasting?: LastingPlan;
-  /** The peaks of load, in the scenario `overload`. */
+  /** The peak of load, in the scenario `overload`. */
   readonly overload?: PeakPlan;
   /** The node that must catch up, in the scenario `healing`. */
   readonly healing?: HealingPlan;

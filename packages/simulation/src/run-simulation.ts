@@ -17,7 +17,7 @@ import { encryptionSettings } from "./world/encryption.ts";
 import { checkProgress } from "./lasting/check-progress.ts";
 import { lastingLoadMsMax, zoneOfClient, type LastingPlan } from "./lasting/lasting-options.ts";
 import type { PeakPlan } from "./overload/peak-options.ts";
-import { offerPeaks } from "./overload/peaks.ts";
+import { offerPeak } from "./overload/peaks.ts";
 import { regionScenarios, type RegionOptions } from "./regions/region-options.ts";
 import { RegionRun } from "./regions/region-run.ts";
 import { checkCopies, waitForCopies } from "./checks/final-checks.ts";
@@ -159,7 +159,7 @@ class Run {
     this.#operator = operator;
     world.startAll();
     // A table that is created before all nodes have joined has too few replicas at first to survive any fault.
-    if (this.#generated.lasting !== undefined) await world.advance(joinedWithinMs);
+    if ((this.#generated.lasting ?? this.#generated.overload) !== undefined) await world.advance(joinedWithinMs);
     const setUp = Promise.all(this.#loads.map(({ workload, context }) => workload.setUp(context)));
     // A hook that postpones work at random has no time limit, so it must not decide whether the setup meets its own.
     const unhooking = world.time.after(setUpLimitMs - unhookedSetUpMs, () => setBuggifyDecider(undefined));
@@ -167,7 +167,7 @@ class Run {
     unhooking.cancel();
     setBuggifyDecider(this.buggify);
     if (this.#generated.lasting !== undefined) return this.#executeLasting(this.#generated.lasting, operator);
-    if (this.#generated.overload !== undefined) return this.#executePeaks(this.#generated.overload);
+    if (this.#generated.overload !== undefined) return this.#executePeak(this.#generated.overload, operator);
     if (this.#healing !== undefined) return this.#executeHealing(this.#healing, operator);
     const { steps = [] } = this.#options;
     const isFaultFree = this.#generated.faults.kinds.length === 0 && steps.length === 0;
@@ -236,11 +236,11 @@ class Run {
     await within(world, livenessLimitMs, checked, "the final reads got no responses during a lasting fault");
   }
 
-  /** Runs the load and its checks beside peaks of other requests. */
-  async #executePeaks(plan: PeakPlan): Promise<void> {
-    this.#expectNoFailures();
-    await this.#loadBeside("the peaks of load", livenessLimitMs,
-      (deps) => offerPeaks({ ...deps, random: this.#random.split("peaks") }, plan));
+  /** Runs the load and its checks beside a peak of other requests. */
+  async #executePeak(plan: PeakPlan, operator: Operator): Promise<void> {
+    if (plan.failure.scope === "none") this.#expectNoFailures();
+    await this.#loadBeside("the peak of load", livenessLimitMs, (deps) =>
+      offerPeak({ ...deps, operator, faults: this.#drillFaults, random: this.#random.split("peaks") }, plan));
   }
 
   /** Runs the load and its checks while a node catches up. */
@@ -349,7 +349,7 @@ class Run {
       random: this.#random.split("world"),
       zones: 3,
       declaredBytesOf: (partition) => this.#healing?.declaredBytesOf(partition) ?? 0,
-      acceptsFaults: this.#options.steps !== undefined || this.#generated.lasting !== undefined,
+      acceptsFaults: this.#options.steps !== undefined || (rest.lasting ?? rest.overload) !== undefined,
       maskGrayFailures: this.#options.maskGrayFailures,
       loadShedding: this.#options.loadShedding,
       syncLatencyMs: exponential(syncMeanMs),

@@ -411,9 +411,9 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "retry a batch after one of its tables was recreated",
-    file: `${router}/pipeline.ts`,
-    from: "trace, deadline, requestToken, firstAttempt, answeredBy",
-    to: "trace, deadline, requestToken, firstAttempt: attempt, answeredBy",
+    file: `${router}/stages.ts`,
+    from: "attempt: identity.attempt + attemptsPerPlan",
+    to: "attempt: identity.attempt",
   },
   {
     name: "report a table as missing while the control plane is unreachable",
@@ -472,7 +472,7 @@ export const mutations: readonly Mutation[] = [
   {
     name: "report a write as not executed although an attempt may have been",
     file: "packages/cluster/src/delivery/dispatch.ts",
-    from: `    if (this.#payload.method === "write") this.#mayHaveHappened = true;`,
+    from: `    if (this.#payload.method === "write") this.mayHaveHappened = true;`,
     to: "",
   },
   {

@@ -12,9 +12,10 @@ import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import type { PointReadCommand, RangeReadCommand } from "@azimuth/operations/operation.ts";
 import type { ReadMode } from "@azimuth/operator/read-mode.ts";
-import { settleIndexesMethod, settleWithinMs } from "@azimuth/partition/indexes/settled-indexes.ts";
+import { settleIndexesMethod } from "@azimuth/partition/indexes/settled-indexes.ts";
 import { keepPastMethod, keptForMs, readAgeMsMax } from "@azimuth/partition/past-states.ts";
 import type { Requester } from "@azimuth/rpc/requests.ts";
+import { settleWithinMs } from "@azimuth/rpc/request-timeouts.ts";
 
 export interface ReadModeDeps {
   readonly clock: Clock;
@@ -41,6 +42,8 @@ const keepPastRequest = {
   method: keepPastMethod, group: 0, epoch: 0, trace: "", attempt: 0, requestToken: empty, body: empty,
 } as const;
 const askPeriodMs = keptForMs / 3;
+/** A read that waits longer for its table's partitions stops counting towards the load shedder's limit. */
+const settledUsuallyMs = settleWithinMs / 10;
 
 export function createEventualReads(deps: ReadModeDeps, { readMode, seed }: ReadModeOptions): EventualReads {
   const { clock, dispatcher, requester, follower, faults } = deps;
@@ -96,10 +99,13 @@ function readLatest(
   const deadline = Math.min(context.deadline, clock.now() + settleWithinMs);
   let waiting = partitions.length;
   if (waiting === 0) return atLeader();
+  const longWait = clock.after(settledUsuallyMs, () => context.permit?.suspend());
   for (const { partition } of partitions) {
     dispatcher.batch({ partition, method: settleIndexesMethod, body: empty }, deadline, () => {
       waiting--;
-      if (waiting === 0) atLeader();
+      if (waiting > 0) return;
+      longWait.cancel();
+      atLeader();
     });
   }
 }

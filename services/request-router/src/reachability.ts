@@ -10,6 +10,7 @@ import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import { decodeBody } from "@azimuth/rpc/body-codec.ts";
 import type { Requester } from "@azimuth/rpc/requests.ts";
+import { pingPeriodMs } from "@azimuth/rpc/request-timeouts.ts";
 import type { NodeRanks } from "./gray-failures/node-ranks.ts";
 
 export interface KnownNode {
@@ -44,7 +45,6 @@ export interface ReachabilityDeps {
   readonly ranks?: NodeRanks | undefined;
 }
 
-const pingPeriodMs = 500;
 const pingTimeoutMs = 500;
 /** How long a response counts as recent. It spans several rounds, so that a one-second stall is tolerated. */
 const recentMs = 2500;

@@ -52,6 +52,7 @@ import { withSpans } from "./traced-dispatcher.ts";
 import { createRouterMetrics, type RouterMetrics } from "./metrics/router-metrics.ts";
 import type { RouterRequest } from "@azimuth/aws-protocol/router-request.ts";
 import { Transfers, type TransfersDeps } from "@azimuth/aws-services/transfers/transfers.ts";
+import { requestMs } from "@azimuth/rpc/request-timeouts.ts";
 import { createLoadShedder, type LoadShedder, type LoadShedderDeps } from "./load-shedding/load-shedder.ts";
 
 export interface RequestRouterDeps extends Pick<TransfersDeps, "runImport"> {
@@ -149,13 +150,12 @@ export interface RequestRouter {
   stop(done: () => void): void;
 }
 
-const defaultDeadlineMs = 5000;
 const fullDetailAtStartMs = 15_000;
 
 export function createRequestRouter(deps: RequestRouterDeps, config: RequestRouterConfig): RequestRouter {
   const { random, log, faults } = deps;
   const clock = createAwakeClock(deps.clock);
-  const { deadlineMs = defaultDeadlineMs, region, accountId } = config;
+  const { deadlineMs = requestMs, region, accountId } = config;
   const { cluster, canServe, avoidance, reached, readiness, requester, transport, services: ofConnection } =
     connectToCluster({ ...deps, clock, expired: (table, items) => meter.expired(table, items) }, config);
   const { follower, controlClient, syncMap, catalog, dispatcher, tableWaitMs } = cluster;
@@ -225,7 +225,7 @@ export function createRequestRouter(deps: RequestRouterDeps, config: RequestRout
 
 function loadShedderFor(
   deps: Omit<LoadShedderDeps, "destinationOf">, dispatcher: BatchDispatcher,
-  { loadShedding = true, reads, deadlineMs = defaultDeadlineMs }: RequestRouterConfig,
+  { loadShedding = true, reads, deadlineMs = requestMs }: RequestRouterConfig,
 ): LoadShedder | undefined {
   if (!loadShedding) return undefined;
   return createLoadShedder(

@@ -6,6 +6,7 @@ import { ensureSystemTable } from "@azimuth/cluster/client/ensure-table.ts";
 import { toHex } from "@azimuth/foundation/bytes.ts";
 import type { NewTable } from "@azimuth/model/table-commands.ts";
 import type { DispatchContext, DispatchResult } from "@azimuth/cluster/delivery/dispatch.ts";
+import { requestClock } from "@azimuth/cluster/delivery/load-permit.ts";
 import type { TransactGetPlan, TransactWritePlan } from "@azimuth/operations/transact-plan.ts";
 import { ledgerKey, ledgerTableName } from "@azimuth/operations/transactions/transaction-ledger.ts";
 import { runTransaction, type DeliveryResult } from "@azimuth/partition/transactions/transaction-coordinator.ts";
@@ -32,7 +33,8 @@ export async function executeTransactWrite(
   plan: TransactWritePlan,
   context: DispatchContext,
 ): Promise<string> {
-  const { clock, random } = deps;
+  const { random } = deps;
+  const clock = requestClock(deps.clock, context.permit);
   const { trace, deadline } = context;
   const creation = deps.catalog.find(ledgerTableName) === undefined
     ? context.span?.child("control plane", { operation: "CreateTable" }) : undefined;
@@ -61,7 +63,8 @@ export async function executeTransactGet(
   plan: TransactGetPlan,
   context: DispatchContext,
 ): Promise<string> {
-  const { clock, random } = deps;
+  const { random } = deps;
+  const clock = requestClock(deps.clock, context.permit);
   const read = (command: TransactGetPlan["parts"][number], until: number): Promise<DeliveryResult> =>
     promised<DispatchResult>((done) => {
       const step = { ...context, deadline: until, requestToken: noToken, firstAttempt: 0 };

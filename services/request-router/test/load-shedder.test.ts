@@ -4,9 +4,9 @@ import { test } from "node:test";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { LogFields, Logger } from "@azimuth/foundation/logger.ts";
 import { createSilentMetrics } from "@azimuth/foundation/metrics.ts";
-import { createLoadShedder, largeBytesMin } from "../src/load-shedding/load-shedder.ts";
+import { createLoadShedder } from "../src/load-shedding/load-shedder.ts";
 import { withPacing } from "../src/load-shedding/paced-dispatcher.ts";
-import type { Permit } from "../src/load-shedding/request-queue.ts";
+import type { RequestPermit } from "../src/load-shedding/request-permit.ts";
 
 const timeLimitMs = 5000;
 const stepMs = 10;
@@ -44,7 +44,7 @@ function setUp({ lagMs = 0 } = {}) {
   const log = { warn: (_message: string, fields: LogFields) => void logged.push(fields) } as unknown as Logger;
   const clock = { ...time.clock, lagMs: () => lagMs };
   const shedder = createLoadShedder({ clock, log, metrics: createSilentMetrics(), destinationOf: (to) => to as never }, timeLimitMs);
-  const inFlight: { permit: Permit; partition: number; sentAt: number; admittedAt: number }[] = [];
+  const inFlight: { permit: RequestPermit; partition: number; sentAt: number; admittedAt: number }[] = [];
   const seen = { latencies: [] as number[], rejected: 0 };
   const send = (count: number, { bytes = 1000, partition = 1, node = 1, kind = "write", timeoutMs = Infinity } = {}): void => {
     const sentAt = now();
@@ -52,9 +52,9 @@ function setUp({ lagMs = 0 } = {}) {
     const parts = Array(100).fill({ tableId: 1, command: { tableId: 1 } });
     const request = { target: { operation: kind }, body: { length: bytes }, client } as never;
     for (let each = 0; each < count; each++) {
-      const entered = bytes < largeBytesMin ? shedder.enter(request, { kind, command: { partition, node }, parts } as never)
-        : shedder.enterLarge(request);
-      Promise.resolve(entered).then((permit) => inFlight.push({ permit: permit!, partition, sentAt, admittedAt: now() }), (error) => {
+      const permit = shedder.permitFor(request);
+      const entered = permit.enter({ kind, command: { partition, node }, parts } as never);
+      Promise.resolve(entered).then(() => inFlight.push({ permit, partition, sentAt, admittedAt: now() }), (error) => {
         assert.equal(error.name, client.isGone ? "ClientDisconnected" : "ThrottlingException");
         seen.rejected++;
       });
@@ -176,11 +176,11 @@ test("a page of another partition gets the next turn, while the queue of a hot o
   assert.equal(inFlight.filter(({ partition }) => partition === 2).length, 2);
 });
 
-test("requests that wait for a leader do not block others, up to 32 MB", async () => {
+test("requests that wait for a leader do not block others", async () => {
   const { time, send, inFlight } = setUp();
   send(100, { bytes: 1 << 20 });
   await time.advance(1000, () => inFlight.forEach(({ permit }) => permit.suspend()));
-  assert.equal(inFlight.length, 32);
+  assert.equal(inFlight.length, 100);
 });
 
 test("small requests do not wait for large ones, which go one by one", async () => {

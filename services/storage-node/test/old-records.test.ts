@@ -2,13 +2,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
-import { recordsKeptMs } from "@azimuth/partition/limits.ts";
 import { SimulatedClient } from "@azimuth/simulation/world/simulated-client.ts";
 import { within } from "@azimuth/simulation/checks/within.ts";
 import { createTable, type WorkloadContext } from "@azimuth/workloads/workload.ts";
 import { World } from "@azimuth/simulation/world/world.ts";
 import { idempotencySpace } from "@azimuth/storage/keys/spaces.ts";
 import { walkRange } from "@azimuth/storage/walk-range.ts";
+import { recordsKeptMs } from "@azimuth/rpc/request-timeouts.ts";
 
 const limitMs = 60_000;
 const slackMs = 20_000;

@@ -23,9 +23,13 @@ import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import { decodeBody, encodeBody } from "@azimuth/rpc/body-codec.ts";
 import type { Plain } from "@azimuth/rpc/messages.ts";
 import type { Timeouts, Requester, RequestResult } from "@azimuth/rpc/requests.ts";
+import { leaderSoughtMs, leaderTimeouts, replicaTimeouts } from "@azimuth/rpc/request-timeouts.ts";
 import type { PartitionRecord } from "../map/cluster-map.ts";
 import type { ReportedSplit } from "../map/halves.ts";
 import { addressOf, partitionAt, type Address, type Command } from "./address.ts";
+import { AttemptGate, type GatedCommand } from "./attempt-gate.ts";
+import type { LoadPermit, ShedCause } from "./load-permit.ts";
+import { Outages } from "./outages.ts";
 import { ReplicaChoice, type ReplicaChoiceDeps } from "./replica-choice.ts";
 import { RetryBudget, tokensFor } from "./retry-budget.ts";
 import { RetryCauses } from "./retry-causes.ts";
@@ -50,14 +54,10 @@ export interface DispatchContext {
   readonly isNeverShed?: boolean;
   /** The client's connection. A read is not retried for a client that has gone. */
   readonly client?: { readonly isGone: boolean } | undefined;
-  /** The estimate of how much the request reads or writes. */
-  readonly expectedBytes?: number | undefined;
-  /** Called before each retry that follows a pause. After a timeout, the last attempt may still be running. */
-  readonly onRetry?: (isAfterTimeout?: boolean) => void;
-  /** Called when a node has executed or shed an attempt, with the time for which it waited there. */
-  readonly onServed?: ((queuedMs: number, outcome: Outcome, responseBytes: number) => void) | undefined;
-  /** Called when the command has waited long for other regions, which says nothing about this cluster's load. */
-  readonly onRemoteWait?: (() => void) | undefined;
+  /** The request's permit from the load shedder. Without one, a command retries regardless of others. */
+  readonly permit?: LoadPermit | undefined;
+  /** Called before each pause between attempts, and when the command begins to wait for the end of an outage. */
+  readonly onRetry?: () => void;
 }
 
 /** The replica that sent a response. */
@@ -88,7 +88,7 @@ export type DispatchResult =
   /** A write may or may not have been applied. `reason` explains why that is unknown (retry-causes.ts). */
   | { readonly kind: "unknown"; readonly reason: string }
   /** Nothing was executed: no replica could respond in time. With a `cause`, nothing has failed. */
-  | { readonly kind: "unavailable"; readonly reason: string; readonly cause?: "overload" | "disconnected" };
+  | { readonly kind: "unavailable"; readonly reason: string; readonly cause?: ShedCause };
 
 export interface DispatchDeps extends ReplicaChoiceDeps {
   readonly clock: Clock;
@@ -131,16 +131,9 @@ export interface Batch {
   readonly body: Uint8Array;
 }
 
-/**
- * The timeouts of an attempt at a leader that responds to no request, and at one that is merely busy. The sender waits
- * for a busy leader even beyond the deadline, because finishing its work is faster than repeating it.
- */
-const attemptTimeouts = { silenceMs: 1000, mostMs: 3000 };
-/** The same for an eventually consistent read, which another replica can serve. A late response is still used. */
-const replicaTimeouts = { silenceMs: 300, mostMs: 1000 };
-/** How long an eventually consistent read tries to reach the leader before it accepts any replica. */
-const leaderSoughtMs = 2500;
 const pauseMs = 20;
+/** A command counts as one more for each so many bytes, in the pauses and the limits of an outage. */
+const bytesPerCost = 64 << 10;
 /** The number of redirects (leader hints and wrong-epoch responses) that are followed without a pause. */
 const quickCorrectionsMax = 3;
 
@@ -149,7 +142,7 @@ const neverShed: ReadonlySet<string> = new Set(["TransactionCommit", "Transactio
 
 export function createDispatcher(deps: DispatchDeps): BatchDispatcher {
   const choice = new ReplicaChoice(deps);
-  const sender = { deps, choice, budget: new RetryBudget(deps.clock) };
+  const sender = { deps, choice, budget: new RetryBudget(deps.clock), outages: new Outages(deps.clock) };
   return {
     write(command, context, done) {
       const body = encodeBody(command as unknown as Plain);
@@ -188,6 +181,7 @@ interface Sender {
   readonly deps: DispatchDeps;
   readonly choice: ReplicaChoice;
   readonly budget: RetryBudget;
+  readonly outages: Outages;
 }
 
 interface Payload {
@@ -201,10 +195,12 @@ interface Payload {
 }
 
 /** One command in flight, across all its attempts. */
-class Delivery {
+class Delivery implements GatedCommand {
   readonly #deps: DispatchDeps;
   readonly #choice: ReplicaChoice;
   readonly #budget: RetryBudget;
+  readonly #outages: Outages;
+  readonly #gate: AttemptGate | undefined;
   readonly #leaders: Map<number, number>;
   readonly #payload: Payload;
   readonly #context: DispatchContext;
@@ -216,18 +212,22 @@ class Delivery {
   /** The round-robin position among the partition's replicas. */
   #turn = 0;
   #refreshes = 0;
-  #mayHaveHappened = false;
+  mayHaveHappened = false;
   readonly #began: number;
+  /** The partition of the current attempt. */
+  #partition: PartitionRecord | undefined;
   /** True if only the leader may respond to the current attempt. */
   #atLeader = false;
   /** The node of each attempt that has timed out. */
   #timedOutAt: readonly number[] = noNodes;
   /** True if a node has shed an attempt. */
   #wasShed = false;
+  /** True while an attempt is in flight. */
+  #isSending = false;
   #hasEnded = false;
 
   constructor(
-    { deps, choice, budget }: Sender,
+    { deps, choice, budget, outages }: Sender,
     payload: Payload,
     context: DispatchContext,
     done: (result: DispatchResult) => void,
@@ -241,18 +241,29 @@ class Delivery {
     this.#onEnd = done;
     this.#retryCauses = new RetryCauses(deps.outOfReach);
     this.#isBatch = "partition" in payload.address;
-    this.#began = deps.clock.now();
+    this.#began = this.#now();
+    this.#outages = outages;
+    this.#gate = context.permit && new AttemptGate(outages, context.permit, this);
+  }
+
+  get cost(): number {
+    return costOf(this.#payload.body.length + this.#pageBytes());
   }
 
   attempt = (): void => {
     if (this.#hasEnded) return;
-    const { clock, follower } = this.#deps;
-    const remaining = this.#context.deadline - clock.now();
+    const { follower } = this.#deps;
+    const remaining = this.#context.deadline - this.#now();
     if (remaining <= 0) return this.#giveUp();
+    if (this.#partition !== undefined && this.#isAbandoned()) return this.shed("disconnected");
     const partition = this.#find();
+    // After a split or a deletion, the commands that wait for this one's attempts may belong elsewhere too.
+    if (this.#partition !== undefined && this.#partition.partition !== partition?.partition) this.#endOutage();
+    this.#partition = partition;
     if (partition === undefined) return this.#isBatch ? this.#done({ kind: "gone" }) : this.#refreshThenRetry();
     if (!this.#isBatch && buggify("a router forgets who leads")) this.#leaders.delete(partition.partition);
     this.#atLeader = this.#payload.atLeader || this.#isLeaderSought(partition);
+    if (this.#gate?.mayAttempt(this.#outageKey()) === false) return;
     const node = this.#chooseNode(partition);
     const name = follower.node(node)?.name;
     if (name === undefined) {
@@ -261,12 +272,51 @@ class Delivery {
       this.#turn++;
       return this.#refreshThenRetry();
     }
-    if (this.#timedOutAt.length > 0 && !this.#budget.take(node, this.#retryTokens())) {
+    if (this.#timedOutAt.length > 0 && !this.#budget.take({ node, tableId: partition.tableId }, this.#retryTokens())) {
       this.#turn++;
       return this.#attemptAfterPause();
     }
     this.#send(partition, node, name, remaining);
   };
+
+  isDue(): boolean {
+    const mayFallBack = this.#atLeader && !this.#payload.atLeader && !this.#isLeaderSought(this.#partition!);
+    return this.#now() >= this.#context.deadline || this.#isAbandoned() || mayFallBack;
+  }
+
+  beginWait(name: "queue" | "outage"): Span | undefined {
+    const { span, onRetry } = this.#context;
+    if (name === "queue") return span?.child(name);
+    onRetry?.();
+    const record = this.#partition!;
+    span?.set({ partition: record.partition });
+    span?.sample();
+    return span?.child(name, { partition: record.partition, replicas: this.#replicaNames(record) });
+  }
+
+  shed(cause: ShedCause): void {
+    const isUnknown = this.mayHaveHappened || (this.#isSending && this.#payload.method === "write");
+    const reason = cause === "overload" ? "this one waited for its partition, and then found no room" : this.#reason();
+    this.#done(isUnknown ? { kind: "unknown", reason } : { kind: "unavailable", reason, cause });
+  }
+
+  /** Returns the time to which the deadline refers (load-permit.ts). */
+  #now(): number {
+    return this.#deps.clock.now() - (this.#context.permit?.requeuedMs ?? 0);
+  }
+
+  #isAbandoned(): boolean {
+    return this.#payload.method === "read" && this.#context.client?.isGone === true;
+  }
+
+  /** Returns the key of the current attempt's outage. Writes, reads at the leader and other reads fail separately. */
+  #outageKey(): number {
+    return 3 * this.#partition!.partition + (this.#payload.method === "write" ? 0 : this.#atLeader ? 1 : 2);
+  }
+
+  #endOutage(): void {
+    if (this.#partition !== undefined && !this.#isBatch) this.#outages.end(this.#outageKey());
+  }
 
   #find(): PartitionRecord | undefined {
     return partitionAt(this.#deps.follower, this.#payload.address);
@@ -291,21 +341,27 @@ class Delivery {
       if (response.status === "ok" && !this.#hasEnded) this.#succeed(partition, name, response);
     };
     const late = this.#acceptsLateResponse() ? { withinMs: remainingMs, accept } : undefined;
+    this.#isSending = true;
     this.#deps.requester.request(name, request, { silenceMs, mostMs, late }, (result) => {
+      this.#isSending = false;
       if (span !== undefined) this.#endAttempt(span, partition, result);
       if (this.#hasEnded) return;
       if (result.kind === "timeout") this.#timedOutAt = [...this.#timedOutAt, node];
-      else if (this.#wasRetryNeeded()) this.#budget.refund(node, this.#retryTokens());
+      else if (this.#wasRetryNeeded()) this.#budget.refund({ node, tableId: partition.tableId }, this.#retryTokens());
       if (result.kind !== "response") {
         this.#retryCauses.noteSilence(name, result);
-        return this.#lost(partition, result.kind === "timeout");
+        return this.#lost(partition);
       }
       this.#handleResponse(partition, node, name, result);
     });
   }
 
   #retryTokens(): number {
-    return this.#payload.command?.kind === "range-read" ? tokensFor(this.#context.expectedBytes ?? 0) : 1;
+    return tokensFor(this.#pageBytes());
+  }
+
+  #pageBytes(): number {
+    return this.#payload.command?.kind === "range-read" ? this.#context.permit?.expectedBytes ?? 0 : 0;
   }
 
   #mayBeShed(): boolean {
@@ -325,24 +381,27 @@ class Delivery {
   }
 
   /** Ends the span of an attempt. After a failed attempt the nodes trace the request, even if it was not sampled. */
-  #endAttempt(span: Span, { partition, voters }: PartitionRecord, result: RequestResult): void {
+  #endAttempt(span: Span, record: PartitionRecord, result: RequestResult): void {
     const status = result.kind === "response" ? result.status : result.kind;
     if (status === "ok") return span.end({ result: status });
-    const nameOf = (node = 0): string | undefined => this.#deps.follower.node(node)?.name;
     const hasBody = result.kind === "response" && result.body.length > 0;
     const { leader, reason } = hasBody ? decodeBody<{ leader?: number; reason?: string }>(result.body) : {};
-    const replicas = voters.map((replica) => nameOf(nodeOfReplica(replica))).join();
-    span.end({ result: status, leader: nameOf(leader), reason, replicas });
+    const replicas = this.#replicaNames(record);
+    span.end({ result: status, leader: this.#deps.follower.node(leader ?? 0)?.name, reason, replicas });
     span.sample();
-    this.#context.span?.set({ partition });
+    this.#context.span?.set({ partition: record.partition });
+  }
+
+  #replicaNames({ voters }: PartitionRecord): string {
+    return voters.map((replica) => this.#deps.follower.node(nodeOfReplica(replica))?.name).join();
   }
 
   /** Returns the timeouts of an attempt. They double with each earlier one that has timed out at the same node. */
   #timeouts(node: number, remainingMs: number): Timeouts {
     const factor = this.#timedOutAt.reduce((product, each) => (each === node ? 2 * product : product), 1);
     const limited = (ms: number): number => Math.min(remainingMs, factor * ms);
-    const mostMs = factor * attemptTimeouts.mostMs;
-    if (this.#isBatch) return { silenceMs: limited(attemptTimeouts.silenceMs), mostMs: Math.min(remainingMs, mostMs) };
+    const mostMs = factor * leaderTimeouts.mostMs;
+    if (this.#isBatch) return { silenceMs: limited(leaderTimeouts.silenceMs), mostMs: Math.min(remainingMs, mostMs) };
     if (this.#atLeader) return { silenceMs: limited(this.#leaderSilenceMs()), mostMs };
     const silenceMs = limited(replicaTimeouts.silenceMs);
     if (this.#payload.command?.kind === "range-read") return { silenceMs, mostMs };
@@ -355,7 +414,7 @@ class Delivery {
    */
   #leaderSilenceMs(): number {
     const { electionTimeoutMs = Infinity } = this.#deps;
-    return Math.min(attemptTimeouts.silenceMs, 2 * electionTimeoutMs * 2 ** this.#attempts);
+    return Math.min(leaderTimeouts.silenceMs, 2 * electionTimeoutMs * 2 ** this.#attempts);
   }
 
   #handleResponse(partition: PartitionRecord, node: number, name: string, response: Response): void {
@@ -367,12 +426,13 @@ class Delivery {
         return this.#succeed(partition, name, response);
       case "overloaded":
         this.#wasShed = true;
-        this.#context.onServed?.(response.queuedMs ?? 0, {}, 0);
+        this.#context.permit?.onServed(response.queuedMs ?? 0, {}, 0);
         this.#retryCauses.note(name, "too many requests at");
         // A retry that the deadline cuts short would only make the outcome of a write unknown.
-        if (this.#context.deadline - this.#deps.clock.now() < attemptTimeouts.silenceMs) return this.#giveUp();
+        if (this.#context.deadline - this.#now() < leaderTimeouts.silenceMs) return this.#giveUp();
         this.#turn++;
-        return this.#pauseThenRetry(true);
+        this.#context.onRetry?.();
+        return this.#attemptAfterPause();
       case "not-leader":
         return this.#redirected(partition, node, name, decodeBody<{ leader: number }>(body).leader);
       case "wrong-epoch":
@@ -385,7 +445,8 @@ class Delivery {
         return this.#lost(partition);
       case "full":
         // Another leader could not accept it either, and disk space is not freed within seconds.
-        return this.#end(reasonIn(body) ?? "the disks are full");
+        this.#end(reasonIn(body) ?? "the disks are full");
+        return this.#endOutage();
       default:
         this.#retryCauses.note(name, `${reasonIn(body) ?? response.status} at`);
         this.#turn++;
@@ -396,8 +457,9 @@ class Delivery {
   #succeed({ partition, lastToken }: PartitionRecord, node: string, response: Response): void {
     const { body, replica, leads, queuedMs = 0 } = response;
     const outcome = decodeBody<Outcome>(body);
-    this.#context.onServed?.(queuedMs, outcome, body.length);
+    this.#context.permit?.onServed(queuedMs, outcome, body.length);
     this.#done({ kind: "ok", outcome, answeredBy: { node, partition, replica, leads }, lastToken });
+    this.#endOutage();
   }
 
   /**
@@ -453,49 +515,61 @@ class Delivery {
   }
 
   /** Handles an attempt without a response, or whose outcome the node does not know. It may still take effect. */
-  #lost(partition: PartitionRecord, isAfterTimeout = false): void {
-    if (this.#payload.method === "write") this.#mayHaveHappened = true;
+  #lost(partition: PartitionRecord): void {
+    if (this.#payload.method === "write") this.mayHaveHappened = true;
     if (!this.#isBatch) this.#attempts++;
     this.#turn++;
     this.#leaders.delete(partition.partition);
-    this.#pauseThenRetry(isAfterTimeout);
+    this.#pauseThenRetry();
   }
 
   #refreshThenRetry(): void {
     if (++this.#refreshes > 2 && this.#find() === undefined) {
       // The partition may still have existed when an earlier attempt of this write was lost.
-      if (this.#mayHaveHappened) return this.#done({ kind: "unknown", reason: String(this.#retryCauses) });
+      if (this.mayHaveHappened) return this.#done({ kind: "unknown", reason: String(this.#retryCauses) });
       return this.#done({ kind: "gone" });
     }
-    this.#deps.refreshMap(() => this.#pauseThenRetry());
+    this.#noteFailure();
+    this.#deps.refreshMap(() => this.#attemptAfterPause());
   }
 
-  #pauseThenRetry(isAfterTimeout = false): void {
-    this.#context.onRetry?.(isAfterTimeout);
+  #pauseThenRetry(): void {
+    this.#noteFailure();
     this.#attemptAfterPause();
   }
 
+  #noteFailure(): void {
+    this.#context.onRetry?.();
+    if (this.#partition === undefined) return this.#context.permit?.suspend();
+    const hasOtherReplica = !this.#atLeader && this.#turn < this.#partition.voters.length;
+    if (!hasOtherReplica) this.#gate?.failed(this.#outageKey(), this.#retryCauses);
+  }
+
   #attemptAfterPause(): void {
-    if (this.#payload.method === "read" && this.#context.client?.isGone === true) {
-      return this.#done({ kind: "unavailable", reason: String(this.#retryCauses), cause: "disconnected" });
-    }
+    if (this.#isAbandoned()) return this.shed("disconnected");
     const { clock, random } = this.#deps;
-    clock.after(this.#isBatch ? pauseMs : pauseMs * (0.5 + random.next()), this.attempt);
+    const factor = this.#isBatch ? 1 : costOf(this.#payload.body.length) * (0.5 + random.next());
+    clock.after(factor * pauseMs, this.attempt);
   }
 
   #giveUp(): void {
-    if (this.#mayHaveHappened) probe("a router could not tell whether a write happened");
-    this.#end(String(this.#retryCauses));
+    if (this.mayHaveHappened) probe("a router could not tell whether a write happened");
+    this.#end(this.#reason());
+  }
+
+  #reason(): string {
+    return String(this.#gate?.parkedIn?.causes ?? this.#retryCauses);
   }
 
   #end(reason: string): void {
-    if (this.#mayHaveHappened) this.#done({ kind: "unknown", reason });
+    if (this.mayHaveHappened) this.#done({ kind: "unknown", reason });
     else this.#done({ kind: "unavailable", reason, ...(this.#wasShed && { cause: "overload" }) });
   }
 
   #done(result: DispatchResult): void {
     if (this.#hasEnded) return;
     this.#hasEnded = true;
+    this.#gate?.end();
     this.#onEnd(result);
   }
 
@@ -504,7 +578,7 @@ class Delivery {
     if (this.#context.prefersLeader !== true) return false;
     const reachable = voters.filter((replica) => !this.#choice.isSilent(nodeOfReplica(replica)));
     // A leader that has shed the read exists, and only it has the latest writes.
-    const mayExist = this.#wasShed || this.#deps.clock.now() - this.#began < leaderSoughtMs;
+    const mayExist = this.#wasShed || this.#now() - this.#began < leaderSoughtMs;
     return reachable.length * 2 > voters.length && mayExist;
   }
 
@@ -513,6 +587,10 @@ class Delivery {
     if (!this.#atLeader) return this.#choice.nearest(partition, turn);
     return this.#choice.leader(partition, { turn, wasRedirected: this.#corrections > 0, isBatch: this.#isBatch });
   }
+}
+
+function costOf(bytes: number): number {
+  return 1 + Math.floor(bytes / bytesPerCost);
 }
 
 /** Returns the token that a read across partitions has reached, or undefined if it cannot continue. */

@@ -34,3 +34,17 @@ export function messagesIn(frame: Uint8Array): readonly WireMessage[] {
   if (messages === undefined) throw new MalformedBody("a relayed frame cannot be decoded");
   return messages;
 }
+
+export interface Relayed {
+  readonly content: WireMessage;
+  readonly from: string;
+  readonly to: string;
+}
+
+/** Returns the message that a notice carries around a broken link, and its two ends. */
+export function relayedIn(message: WireMessage): Relayed | undefined {
+  if (message.kind !== "notice" || message.topic !== relayTopic) return undefined;
+  const relayed = relayMessageIn(message.body);
+  const [content] = relayed.kind === "message" ? messagesIn(relayed.frame) : [];
+  return content && { content, from: relayed.from, to: relayed.to };
+}

@@ -239,7 +239,10 @@ export class RelayingTransport implements Transport {
         return;
       case "message":
         if (message.isChosen && relay !== undefined) this.#follow(from, relay);
-        for (const relayed of messagesIn(message.frame)) this.#handlers?.message(from, relayed);
+        for (const relayed of messagesIn(message.frame)) {
+          const { queuedMs } = notice;
+          this.#handlers?.message(from, queuedMs && relayed.kind === "request" ? { ...relayed, queuedMs } : relayed);
+        }
     }
   }
 }

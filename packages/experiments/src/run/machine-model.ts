@@ -1,16 +1,16 @@
 // The part of an experiment that is modelled and not run: the latency and bandwidth of the network, and the time that a
 // storage node needs for its work. Each process has one link, with a queue for each direction.
 import { controlGroup } from "@azimuth/cluster/map/cluster-map.ts";
-import { messagesIn, relayMessageIn, relayTopic } from "@azimuth/cluster/relay/relay-messages.ts";
+import { relayedIn } from "@azimuth/cluster/relay/relay-messages.ts";
 import type { ClusterSettings } from "@azimuth/runs/cluster/cluster-settings.ts";
 import { exponentialMs } from "@azimuth/runs/loads/kv-distributions.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import { defaultReplicationLimits } from "@azimuth/replication/limits.ts";
 import type { RequestMessage, ResponseMessage, WireMessage } from "@azimuth/rpc/messages.ts";
+import { NodeProcessor } from "@azimuth/simulation/world/node-processor.ts";
 import type { NetworkCosts } from "@azimuth/simulation/world/simulated-network.ts";
 import type { World } from "@azimuth/simulation/world/world.ts";
 import { machineDefaults } from "../plan/cluster-settings.ts";
-import { NodeProcessor } from "./node-processor.ts";
 import { actualWorkMs, expectedWorkMs, followerWorkMs, tailFactor } from "./work-costs.ts";
 
 interface Machine {
@@ -109,14 +109,15 @@ export class MachineModel implements NetworkCosts {
     const relayed = relayedIn(message);
     const content = relayed?.to === at ? relayed.content : message;
     if (content.kind === "snapshot-chunk" && content.group !== controlGroup) this.snapshotBytes += bytesOf(content);
-    if (message.kind === "request" && isDataRequest(message)) {
+    if (content.kind === "request" && content.group !== controlGroup) {
       const [arrivedAt, factor] = [world.now(), tailFactor(this.#random, this.settings.serviceTail)];
-      const workMs = factor * expectedWorkMs(this.settings, message);
+      const workMs = factor * expectedWorkMs(this.settings, content);
+      const key = `${relayed?.from ?? from} ${content.id}`;
       processor.enqueue(workMs, () => {
-        reservations.set(`${from} ${message.id}`, { request: message, beganAt: world.now(), workMs, factor });
+        reservations.set(key, { request: content, beganAt: world.now(), workMs, factor });
         handle(world.now() - arrivedAt);
       });
-    } else if (isDataRequest(content) || content.kind === "snapshot-chunk") {
+    } else if (content.kind === "snapshot-chunk") {
       const workMs = this.#workMs(content);
       processor.enqueue(workMs, () => world.wake(workMs, handle));
     } else {
@@ -145,7 +146,6 @@ export class MachineModel implements NetworkCosts {
   #workMs(message: WireMessage): number {
     const { settings } = this;
     if (message.kind === "snapshot-chunk") return (1_000 * bytesOf(message)) / settings.restoreRate;
-    if (message.kind === "request") return isDataRequest(message) ? expectedWorkMs(settings, message) : 0;
     if (message.kind !== "raft") return 0;
     const entryMs = (bytes: number): number =>
       followerWorkMs(settings, bytes) * tailFactor(this.#random, settings.serviceTail);
@@ -170,21 +170,9 @@ export class MachineModel implements NetworkCosts {
   }
 }
 
-function isDataRequest(message: WireMessage): boolean {
-  return message.kind === "request" && message.group !== controlGroup;
-}
-
 /** The operator has no zone. */
 function areInDifferentZones({ zone: one }: Machine, { zone: other }: Machine): boolean {
   return one !== other && one !== undefined && other !== undefined;
-}
-
-/** Returns the message that a notice carries around a broken link, and its final receiver. */
-function relayedIn(message: WireMessage): { readonly content: WireMessage; readonly to: string } | undefined {
-  if (message.kind !== "notice" || message.topic !== relayTopic) return undefined;
-  const relayed = relayMessageIn(message.body);
-  const [content] = relayed.kind === "message" ? messagesIn(relayed.frame) : [];
-  return content && { content, to: relayed.to };
 }
 
 function bytesOf(message: WireMessage): number {

@@ -92,10 +92,15 @@ export class StrongTables implements Lifecycle, StrongProgress {
 
   async #forClient(tableId: number, work: Work, context: DispatchContext): Promise<DispatchResult | typeof ordinary> {
     const span = context.span?.child("journal", { operation: work.kind });
-    const longWait = this.#deps.clock.after(remoteWaitMs, () => context.onRemoteWait?.());
+    const longWait = this.#deps.clock.after(remoteWaitMs, () => context.permit?.suspend());
+    const deadline = context.deadline + (context.permit?.requeuedMs ?? 0);
     try {
-      const result = await this.#execute(tableId, work, context.deadline, context.onRetry);
+      const result = await this.#execute(tableId, work, deadline, () => {
+        context.onRetry?.();
+        context.permit?.suspend();
+      });
       span?.end({ result: result.kind });
+      if (result.kind === "ok") context.permit?.onServed(0, result.outcome, 0);
       if (result.kind !== "closed" && result.kind !== "retry") return result;
       if (result.kind === "retry") return { kind: "unavailable", reason: result.reason };
       const isLastReplica = result.survivor === this.#deps.region;

@@ -2,13 +2,13 @@
 // index for a client that must see its own writes (`--reads latest`). The wait lasts at most a second, and is skipped
 // while deliveries to an index are failing.
 import type { Clock } from "@azimuth/foundation/clock.ts";
+import { settleWithinMs } from "@azimuth/rpc/request-timeouts.ts";
 import type { PartitionReply } from "../requests.ts";
 import type { ReplicaState } from "../replica-state.ts";
 import type { IndexQueue } from "./index-queue.ts";
 
 /** The RPC method, sent to the leader of one partition of the table. */
 export const settleIndexesMethod = "settle-indexes";
-export const settleWithinMs = 1_000;
 /** The median delay until a change reaches its index is about 9 ms. */
 const pollPeriodMs = 3;
 

@@ -2,9 +2,8 @@
 // item or its lock since the leader began the read (transaction-reads.ts).
 import { bytesName } from "@azimuth/foundation/bytes.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
+import { watchLifeMs } from "@azimuth/rpc/request-timeouts.ts";
 
-/** A watch is removed this long after it was opened, because its reader has given up by then. */
-const watchLifeMs = 15_000;
 export const watchesMax = 100_000;
 
 interface Watch {

@@ -18,7 +18,7 @@ import { conflictError, type PartOutcome, type TransactWriteResult } from "@azim
 import {
   ledgerCommand, type ClientAttempt, type LedgerResponse, type LedgerEvent, type LedgerRecord, type ParticipantItem,
 } from "@azimuth/operations/transactions/transaction-ledger.ts";
-import { coordinatorMs } from "./transaction-locks.ts";
+import { coordinatorMs } from "@azimuth/rpc/request-timeouts.ts";
 import type { ConflictOutcome, PreparedOutcome, TransactionCommand } from "./transaction-writes.ts";
 
 export type DeliveryResult =
@@ -80,7 +80,7 @@ export async function runTransaction(
   const begun = await beginOrJoin(deps, transaction, event);
   switch (begun.state) {
     case "silent":
-      return { kind: "unavailable", reason: begun.reason };
+      return { kind: "unavailable", reason: begun.reason, ...(begun.cause && { cause: begun.cause }) };
     case "begun":
       return prepareAndCommit(deps, transaction, begun.run);
     case "committed":
@@ -276,6 +276,7 @@ function firstReason(results: readonly DeliveryResult[]): string {
 interface LedgerUnavailable {
   readonly state: "silent";
   readonly reason: string;
+  readonly cause?: "overload" | "disconnected" | undefined;
 }
 
 function reasonOf(answer: LedgerResponse | LedgerUnavailable): string {
@@ -289,7 +290,8 @@ async function askLedger(
 ): Promise<LedgerResponse | LedgerUnavailable> {
   const result = await deps.deliver(ledgerCommand(ledger, id, event), deadline);
   if (result.kind === "ok") return result.outcome as unknown as LedgerResponse;
-  return { state: "silent", reason: "reason" in result ? result.reason : "the ledger of transactions is gone" };
+  if (result.kind === "gone") return { state: "silent", reason: "the ledger of transactions is gone" };
+  return { state: "silent", reason: result.reason, cause: result.cause };
 }
 
 export function commitCommand(

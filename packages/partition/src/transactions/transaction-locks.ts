@@ -16,9 +16,6 @@ import type { EntryEffect } from "../entry-codec.ts";
 import type { Lookup } from "../writes/write-task.ts";
 import { tablePrefixBytes } from "@azimuth/storage/keys/item-key.ts";
 
-/** How long a coordinator may take to commit before it is presumed dead, unless the lock gives it more time. */
-export const coordinatorMs = 6000;
-
 export interface Lock {
   /**
    * The transaction's id, 16 bytes. With `ledger`, the id of the ledger's table, it locates the ledger record, which

@@ -18,11 +18,12 @@ import { readToken } from "@azimuth/storage/keys/token-bytes.ts";
 import type { EngineReader } from "@azimuth/storage/engine.ts";
 import { partitionRange, tablePrefixBytes } from "@azimuth/storage/keys/item-key.ts";
 import { walkRange } from "@azimuth/storage/walk-range.ts";
+import { coordinatorMs } from "@azimuth/rpc/request-timeouts.ts";
 import type { TransactionDeps } from "../deps.ts";
 import { rangeChunkBytes } from "../limits.ts";
 import type { Partition } from "../partition.ts";
 import { commitAll, commitCommand, itemCommand, type CoordinatorDeps } from "./transaction-coordinator.ts";
-import { coordinatorMs, decodeLock, type HeldLock, type Lock } from "./transaction-locks.ts";
+import { decodeLock, type HeldLock, type Lock } from "./transaction-locks.ts";
 
 export interface RecoveryDeps extends CoordinatorDeps {
   readonly engine: EngineReader;

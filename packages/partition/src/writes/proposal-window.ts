@@ -2,14 +2,13 @@
 // router can foresee, and heartbeats would wait behind a burst of such entries. Further writes wait in the leader's
 // queue, where they can still be shed.
 import { assert } from "@azimuth/foundation/assert.ts";
+import { proposalWaitMs } from "@azimuth/rpc/request-timeouts.ts";
 import { decideBatchMax } from "../limits.ts";
 
 /** Two items of the largest size fill the window. */
 const proposedBytesMax = 750 << 10;
 /** The writes whose items are read together during a backlog. Those that do not fit are read again later. */
 const backlogBatchMax = 16;
-/** A write is shed after this wait, well before its router would give up on it without knowing the outcome. */
-const waitMsMax = 1500;
 
 export class ProposalWindow {
   #bytes = 0;
@@ -29,7 +28,7 @@ export class ProposalWindow {
   }
 
   hasWaitedTooLong(waitedMs: number): boolean {
-    return this.#hasBacklog && waitedMs > waitMsMax;
+    return this.#hasBacklog && waitedMs > proposalWaitMs;
   }
 
   proposed(bytes: number): void {

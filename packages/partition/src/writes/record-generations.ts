@@ -8,7 +8,8 @@
 // or loaded the state that holds it. That is never before the record was made. So no record is deleted too early,
 // whatever wall clocks do and whichever replica leads; after a restart or a change of leader some stay a little longer.
 import type { Clock } from "@azimuth/foundation/clock.ts";
-import { generationLastsMs, recordsKeptMs } from "../limits.ts";
+import { recordsKeptMs } from "@azimuth/rpc/request-timeouts.ts";
+import { generationLastsMs } from "../limits.ts";
 
 interface Times {
   /** When this replica first saw the generation. */

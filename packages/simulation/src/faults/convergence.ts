@@ -4,7 +4,7 @@
 //
 // The long checks run only with some seeds, because each costs minutes of virtual time in which nothing else happens.
 import type { Random } from "@azimuth/foundation/random.ts";
-import { recordsKeptMs } from "@azimuth/partition/limits.ts";
+import { recordsKeptMs } from "@azimuth/rpc/request-timeouts.ts";
 import type { Operator } from "../world/operator.ts";
 import type { SimulatedClient } from "../world/simulated-client.ts";
 import { findOrphans } from "../checks/orphans.ts";

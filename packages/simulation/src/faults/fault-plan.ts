@@ -84,7 +84,7 @@ export const scenarios: Readonly<Record<string, readonly FaultKind[]>> = {
   lasting: [],
   // The same beside milder and recurring faults (lasting/compound-options.ts).
   compound: [],
-  // No fault, but peaks of load (overload/peak-options.ts).
+  // A peak of load, with a fault of its own (overload/peak-options.ts).
   overload: [],
   // One node is wiped or returns, under a steady load (healing/healing-options.ts).
   healing: [],

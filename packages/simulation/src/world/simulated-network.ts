@@ -6,6 +6,7 @@
 // notices). A dead process resets its connections, unless its machine has no power. Lost packets are
 // retransmitted (packages/faults, lossy-stream.ts). Messages between nodes may also be lost or duplicated without a
 // reset, which is harsher than TCP; requests may be lost, but never duplicated.
+import { relayedIn } from "@azimuth/cluster/relay/relay-messages.ts";
 import { controlGroup } from "@azimuth/cluster/map/cluster-map.ts";
 import { LossyStream } from "@azimuth/faults/lossy-stream.ts";
 import { assert } from "@azimuth/foundation/assert.ts";
@@ -97,8 +98,6 @@ export interface NetworkCosts {
   send(from: Address, to: Address, message: WireMessage): number;
   /** Queues a message that has arrived. Returns the time at which it is handled, or undefined if that is now. */
   receive(at: Address, message: WireMessage): number | undefined;
-  /** Returns how long a request that arrives now waits behind other work. */
-  queuedMs?(at: Address): number;
   /** Queues a received message for the processor, and calls `handle` with the time for which it has waited. */
   process?(at: Address, from: Address, message: WireMessage, handle: (queuedMs?: number) => void): void;
   /** Returns the time that the work on a response takes, before it is sent. */
@@ -151,7 +150,7 @@ export class SimulatedNetwork {
       setRoute() {},
       send: (to, message) => {
         if (endpoint === undefined || clock.isDead) return;
-        const delayMs = message.kind === "response" ? this.costs?.responseDelayMs?.(name, to, message) ?? 0 : 0;
+        const delayMs = this.#responseDelayMs(name, to, message);
         if (delayMs === 0) this.#send(endpoint, to, message);
         else this.#time.after(delayMs, () => clock.run(() => this.#send(endpoint as Endpoint, to, message)));
       },
@@ -383,18 +382,23 @@ export class SimulatedNetwork {
     });
   }
 
+  #responseDelayMs(sender: Address, next: Address, message: WireMessage): number {
+    if (this.costs?.responseDelayMs === undefined) return 0;
+    const { content = message, from = sender, to = next } = relayedIn(message) ?? {};
+    return content.kind === "response" && from === sender ? this.costs.responseDelayMs(from, to, content) : 0;
+  }
+
   #receive(connection: Connection, receiver: Endpoint, from: Address, message: WireMessage): void {
     const { costs } = this;
     if (costs === undefined) return receiver.handlers.message(from, message);
     const handle = (queuedMs = 0): void => {
-      const queued = message.kind === "request" ? { ...message, queuedMs } : message;
+      const queued = message.kind === "request" || message.kind === "notice" ? { ...message, queuedMs } : message;
       if (connection.open) receiver.clock.run(() => receiver.handlers.message(from, queued));
     };
-    const queuedMs = costs.queuedMs?.(receiver.name);
     const handledAt = costs.receive(receiver.name, message);
     if (handledAt === undefined && costs.process === undefined) return receiver.handlers.message(from, message);
     const next = (): void => {
-      if (costs.process === undefined) handle(queuedMs);
+      if (costs.process === undefined) handle();
       else if (!receiver.clock.isDead) costs.process(receiver.name, from, message, handle);
     };
     if (handledAt === undefined) next();

@@ -1,7 +1,7 @@
 // Finds where a request's time went. Its critical path is the chain of steps that each had to end before the next could
 // begin; of parallel steps it has only the one that was waited for. Each moment of the request belongs to one wait.
 import type { TraceSpan } from "../trace-types.ts";
-import { isFailedAttempt } from "./wording.ts";
+import { isFailedOrParked } from "./wording.ts";
 
 export interface Wait {
   /** The span whose own time this is, outside its children. */
@@ -21,9 +21,12 @@ export function longestWait(spans: readonly TraceSpan[]): Wait | undefined {
   const waits: Wait[] = [];
   const visit = (span: TraceSpan): void => {
     const children = childrenById.get(span.id) ?? [];
-    if (children.some(isFailedAttempt)) {
+    if (children.some(isFailedOrParked)) {
       const last = children.findLast(({ name, attributes }) => name === "attempt" && attributes["result"] === "ok");
-      waits.push({ span, children, isRetry: true, ms: (last?.start ?? span.end) - span.start });
+      const queued = children.filter(({ name }) => name === "queue");
+      const queuedMs = queued.reduce((sum, { start, end }) => sum + end - start, 0);
+      waits.push({ span, children, isRetry: true, ms: (last?.start ?? span.end) - span.start - queuedMs });
+      queued.forEach(visit);
       if (last !== undefined) visit(last);
       return;
     }

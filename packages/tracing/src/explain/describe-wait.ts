@@ -4,7 +4,7 @@ import type { FaultPeriod } from "../fault-periods.ts";
 import type { CauseKind, TraceSpan } from "../trace-types.ts";
 import type { Wait } from "./critical-path.ts";
 import { outages, type RequestFaults } from "./request-faults.ts";
-import { describeAttempt, formatDuration, isFailedAttempt } from "./wording.ts";
+import { describeAttempt, formatDuration, isFailedAttempt, isFailedOrParked } from "./wording.ts";
 
 export interface DescribedWait {
   readonly kind: CauseKind;
@@ -92,8 +92,10 @@ function describeRetries({ span, children, ms }: Wait, faults: RequestFaults): D
   const { partition, result } = span.attributes;
   const time = formatDuration(ms);
   const failed = children.filter(isFailedAttempt);
-  const ofAttempts = (member: string, among = failed): unknown[] => among.map(({ attributes }) => attributes[member]);
-  const replicas = ofAttempts("replicas").flatMap((names) => String(names).split(","));
+  const ofAttempts = (member: string, among: readonly TraceSpan[]): unknown[] =>
+    among.map(({ attributes }) => attributes[member]);
+  const replicas = ofAttempts("replicas", children.filter(isFailedOrParked))
+    .flatMap((names) => String(names).split(","));
   const silent = failed.filter(({ attributes }) => ["timeout", "disconnected"].includes(String(attributes["result"])));
   const unreachable = ofAttempts("node", silent);
   const ofSilent = [...faults.at(outages, unreachable), ...faults.between([span.process], unreachable)];
@@ -111,6 +113,13 @@ function describeRetries({ span, children, ms }: Wait, faults: RequestFaults): D
     [...faults.at([...outages, "slow-disk"], replicas), ...faults.between(replicas, replicas)]);
   if (failed.some(({ attributes }) => attributes["result"] === "not-leader" && !("leader" in attributes))) {
     return { kind: "no-leader", text: `waited ${time} for a leader of partition ${partition}`, faults: ofReplicas };
+  }
+  if (children.some(({ name }) => name === "outage")) {
+    const ofLinks = faults.between([span.process], replicas);
+    return {
+      kind: "retry", text: `waited ${time} for partition ${partition}, which was failing other requests' attempts`,
+      faults: [...new Set([...ofReplicas, ...withoutLatencyBelow(electionLatencyMsMin, ofLinks)])],
+    };
   }
   const longest = (silent.length > 0 ? silent : failed)
     .reduce((one: TraceSpan, other) => (other.end - other.start > one.end - one.start ? other : one));

@@ -3,7 +3,7 @@
 // read or write that the router retried, and a follower's log write under its acknowledgement.
 import type { NodeTrace, RouterTrace } from "../admin-api.ts";
 import type { RecordedSpan, TraceSpan } from "../trace-types.ts";
-import { describeSpan, formatDuration, isFailedAttempt } from "./wording.ts";
+import { describeSpan, formatDuration, isFailedOrParked } from "./wording.ts";
 
 export interface JoinedSpans {
   readonly spans: readonly TraceSpan[];
@@ -62,7 +62,7 @@ function whyMissing(attempt: RecordedSpan, nodes: ReadonlyMap<string, NodeTrace 
   const name = String(attempt.attributes["node"]);
   const node = nodes.get(name);
   // A node that only redirected the router did nothing that the attempt's span does not show.
-  if (hasResponse(attempt) && isFailedAttempt(attempt)) return [];
+  if (hasResponse(attempt) && isFailedOrParked(attempt)) return [];
   if (attempt.attributes["sampled"] !== true) {
     return [`The request was not sampled when it was sent to ${name}, so that node recorded no spans.`];
   }

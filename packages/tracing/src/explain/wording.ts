@@ -11,6 +11,11 @@ export function isFailedAttempt({ name, attributes: { result } }: RecordedSpan):
   return name === "attempt" && result !== undefined && result !== "ok";
 }
 
+/** Returns whether the span shows that a command's partition did not serve it at once. */
+export function isFailedOrParked(span: RecordedSpan): boolean {
+  return span.name === "outage" || isFailedAttempt(span);
+}
+
 /** Returns how an attempt ended, as a clause such as "node-2 did not respond". */
 export function describeAttempt({ attributes: { node, result, leader, reason } }: RecordedSpan): string {
   switch (result) {
@@ -65,6 +70,8 @@ function phrasesOf(span: RecordedSpan): readonly unknown[] {
       ];
     case "attempt":
       return [result === "ok" ? `to ${attributes["node"]}` : describeAttempt(span)];
+    case "outage":
+      return [`other requests were retrying ${inPartition}`];
     case "serve write":
       return [status !== "ok" && status];
     case "serve read":

@@ -1,6 +1,5 @@
-// Counts the small or the large requests that wait in a router's queues. It bounds their number and size, and reports
-// them in the metrics and the log.
-import { disconnectedError, overloadError } from "@azimuth/cluster/client/outcomes.ts";
+// Counts the small or the large requests that wait in a router, in its queues or for a partition. It bounds their
+// number and size, and reports the queued ones in the metrics and the log.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { BoundGauge } from "@azimuth/foundation/metrics.ts";
@@ -22,6 +21,12 @@ export interface BacklogLimits {
   readonly waitMsMax: number;
 }
 
+export interface SuspendedRequest {
+  readonly bodyBytes: number;
+  /** Ends the request's wait with an error. */
+  evict(): void;
+}
+
 interface Queue {
   readonly length: number;
   /** Sheds one request. */
@@ -30,6 +35,8 @@ interface Queue {
 
 /** Each waiting request holds one of the server's 10,000 connections, and some must remain for others. */
 const requestsMax = 8000;
+/** A suspended request also has its parsed body and its commands in memory. */
+const suspendedCopies = 3;
 const warnAfterMs = 1000;
 const warningIntervalMs = 5000;
 
@@ -37,6 +44,7 @@ export class Backlog {
   readonly #deps: BacklogDeps;
   readonly #limits: BacklogLimits;
   readonly #queues = new Set<Queue>();
+  readonly #suspended = new Set<SuspendedRequest>();
   #requests = 0;
   #bytes = 0;
   #rejected = 0;
@@ -51,14 +59,22 @@ export class Backlog {
     return this.#limits.waitMsMax;
   }
 
-  /** Counts a request that has joined a queue. Beyond the limits, the longest queue sheds requests. */
+  /** Counts a request that has joined a queue. */
   add(queue: Queue, bodyBytes: number): void {
     this.#queues.add(queue);
     this.#bytes += bodyBytes;
     this.#deps.waiting.set(++this.#requests);
-    while (this.#requests > requestsMax || this.#bytes > this.#limits.bytesMax) {
-      [...this.#queues].reduce((one, other) => (other.length > one.length ? other : one)).makeRoom();
-    }
+    this.#enforceLimits();
+  }
+
+  suspend(request: SuspendedRequest): void {
+    this.#suspended.add(request);
+    this.#bytes += suspendedCopies * request.bodyBytes;
+    this.#enforceLimits();
+  }
+
+  resume(request: SuspendedRequest): void {
+    if (this.#suspended.delete(request)) this.#bytes -= suspendedCopies * request.bodyBytes;
   }
 
   admit(bodyBytes: number, waitedMs: number): void {
@@ -66,15 +82,28 @@ export class Backlog {
     if (waitedMs >= warnAfterMs) this.#warn(waitedMs);
   }
 
-  /** Counts a request as shed, and returns its error. */
-  shed(bodyBytes: number, { reason, waitedMs }: { readonly reason: ShedReason; readonly waitedMs: number }): Error {
+  /** Counts a request as shed. */
+  shed(bodyBytes: number, { reason, waitedMs }: { readonly reason: ShedReason; readonly waitedMs: number }): void {
     probe("the load shedder rejected a request");
     this.#remove(bodyBytes);
     this.#rejected++;
     this.#deps.countShed(reason);
     this.#warn(waitedMs);
-    if (reason === "disconnected") return disconnectedError();
-    return overloadError(`this one waited ${Math.round(waitedMs)} ms in the router's queue`);
+  }
+
+  /** Sheds from the longest queue, or the oldest suspended request if there are more of those. */
+  #enforceLimits(): void {
+    while (this.#requests + this.#suspended.size > requestsMax || this.#bytes > this.#limits.bytesMax) {
+      const [longest] = [...this.#queues].sort((one, other) => other.length - one.length);
+      if (longest !== undefined && longest.length > this.#suspended.size) longest.makeRoom();
+      else this.#evict(this.#suspended.values().next().value!);
+    }
+  }
+
+  #evict(request: SuspendedRequest): void {
+    this.resume(request);
+    this.#deps.countShed("full");
+    request.evict();
   }
 
   #remove(bodyBytes: number): void {

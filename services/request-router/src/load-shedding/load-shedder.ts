@@ -8,26 +8,24 @@
 // - A request with a large body waits before it is parsed, because parsing it would block the router.
 import type { Command } from "@azimuth/cluster/delivery/address.ts";
 import type { Destination } from "@azimuth/cluster/delivery/dispatch.ts";
+import type { AwakeClock } from "@azimuth/foundation/awake-clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { Metrics } from "@azimuth/foundation/metrics.ts";
-import type { RouterRequest } from "@azimuth/aws-protocol/router-request.ts";
 import type { Plan } from "@azimuth/operations/plan.ts";
+import { queueFactor } from "@azimuth/rpc/request-timeouts.ts";
 import { Backlog, type BacklogLimits, type ShedReason } from "./backlog.ts";
 import type { LimitSettings } from "./concurrency-limit.ts";
 import { Flows } from "./request-cost.ts";
-import { RequestQueue, type Permit, type RequestQueueDeps } from "./request-queue.ts";
+import { RequestPermit, type Place, type ShedRequest } from "./request-permit.ts";
+import { RequestQueue } from "./request-queue.ts";
 
-type Request = Pick<RouterRequest, "target" | "body" | "client">;
-
-/** Both methods return a permit when the request may proceed, or fail with a ThrottlingException. */
 export interface LoadShedder {
-  /** Admits a request of at least `largeBytesMin`. */
-  enterLarge(request: Request): Permit | Promise<Permit>;
-  /** Admits a smaller request. One that goes to no partition needs no permit. */
-  enter(request: Request, plan: Plan): Permit | Promise<Permit> | undefined;
+  /** Returns the permit of a request that has just arrived. It holds no slot yet. */
+  permitFor(request: ShedRequest): RequestPermit;
 }
 
-export interface LoadShedderDeps extends Pick<RequestQueueDeps, "clock"> {
+export interface LoadShedderDeps {
+  readonly clock: Pick<AwakeClock, "now" | "after" | "defer" | "lagMs">;
   readonly log: Logger;
   readonly metrics: Metrics;
   destinationOf(command: Command): Destination | undefined;
@@ -59,11 +57,6 @@ const firstPageBytes = 512 << 10;
 /** A transaction sends two commands for each item. */
 const transactionSteps = 2;
 
-/**
- * How long a request may be queued, as a multiple of its own timeout, which starts afterwards. SDKs retry a rejected
- * request only two or three times, within seconds, but wait half a minute or more for a response.
- */
-const waitFactor = { small: 3, large: 5 };
 const queuedBytesMax = { small: 256 << 20, large: 512 << 20 };
 
 /** Where a plan's work is done. `node` is 0 for many nodes, and `flowId` is then the first table. */
@@ -79,9 +72,9 @@ export function createLoadShedder(deps: LoadShedderDeps, timeLimitMs: number): L
   const shed = metrics.counter("ShedRequests", "Requests that the load shedder dropped from its queues", ["Reason"]);
   // Prometheus computes no increase for the first sample of a series.
   for (const Reason of ["timeout", "full", "disconnected"] satisfies ShedReason[]) shed.labels({ Reason }).increment(0);
-  const backlogOf = (size: keyof typeof waitFactor): Backlog => {
+  const backlogOf = (size: keyof typeof queueFactor): Backlog => {
     const limits: BacklogLimits =
-      { name: `${size} requests`, bytesMax: queuedBytesMax[size], waitMsMax: timeLimitMs * waitFactor[size] };
+      { name: `${size} requests`, bytesMax: queuedBytesMax[size], waitMsMax: timeLimitMs * queueFactor[size] };
     const countShed = (Reason: ShedReason): void => shed.labels({ Reason }).increment();
     waiting.labels({ Size: size }).set(0);
     return new Backlog({ clock, log, waiting: waiting.labels({ Size: size }), countShed }, limits);
@@ -92,22 +85,21 @@ export function createLoadShedder(deps: LoadShedderDeps, timeLimitMs: number): L
   const settingsOf = (kind: keyof typeof limitSettings): LimitSettings =>
     ({ ...limitSettings[kind], slowMs: Math.min(limitSettings[kind].slowMs, slowShareMax * timeLimitMs) });
   const flows = new Flows();
-  return {
-    enterLarge: ({ target, body, client }) =>
-      forLarge.enter({ flow: flows.of(target.operation, -1), commands: 1, bodyBytes: body.length, client }),
-    enter({ target, body, client }, plan) {
-      if (plan.kind === "control" || plan.kind === "transfer") return undefined;
-      const work = workOf(deps, plan);
-      if (work === undefined) return undefined;
-      const assumedBytes = plan.kind === "range-read" ? firstPageBytes / pageCommands : 0;
-      const flow = flows.of(target.operation, work.flowId, assumedBytes);
-      // Replicating a large item occupies the followers as much as the leader.
-      const isLargeWrite = plan.kind === "write" && flow.expectedBytes(1, body.length) >= largeWriteBytesMin;
-      const queues = queuesByNode[isLargeWrite ? 0 : work.node] ??= {};
-      const queue = queues[plan.kind] ??= new RequestQueue(ofSmall, settingsOf(plan.kind));
-      return queue.enter({ flow, commands: work.commands, bodyBytes: body.length, client });
-    },
+  const placeOf = ({ target, body }: ShedRequest, plan: Plan | undefined): Place | undefined => {
+    if (body.length >= largeBytesMin) return { queue: forLarge, flow: flows.of(target.operation, -1), commands: 1 };
+    if (plan === undefined || plan.kind === "control" || plan.kind === "transfer") return undefined;
+    const work = workOf(deps, plan);
+    if (work === undefined) return undefined;
+    const assumedBytes = plan.kind === "range-read" ? firstPageBytes / pageCommands : 0;
+    const flow = flows.of(target.operation, work.flowId, assumedBytes);
+    // Replicating a large item occupies the followers as much as the leader.
+    const isLargeWrite = plan.kind === "write" && flow.expectedBytes(1, body.length) >= largeWriteBytesMin;
+    const queues = queuesByNode[isLargeWrite ? 0 : work.node] ??= {};
+    const queue = queues[plan.kind] ??= new RequestQueue(ofSmall, settingsOf(plan.kind));
+    return { queue, flow, commands: work.commands };
   };
+  const permitDeps = { clock, placeOf };
+  return { permitFor: (request) => new RequestPermit(permitDeps, request) };
 }
 
 function workOf(deps: LoadShedderDeps, plan: Exclude<Plan, { kind: "control" | "transfer" }>): Work | undefined {

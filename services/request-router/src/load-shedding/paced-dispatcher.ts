@@ -27,8 +27,8 @@ export function withPacing(dispatcher: Dispatcher, { clock, bytesPerCommand, dea
     }
     timer?.cancel();
     if (waiting.length === 0) return;
-    timer = clock.after(Math.max(0, until - clock.now()), () => {
-      free = Infinity;
+    timer = clock.after(Math.max(1, until - clock.now()), () => {
+      if (clock.now() >= until) free = Infinity;
       sendWaiting();
     });
   }

@@ -6,22 +6,18 @@ import { assert } from "@azimuth/foundation/assert.ts";
 import type { AwakeClock } from "@azimuth/foundation/awake-clock.ts";
 import type { Timer } from "@azimuth/foundation/clock.ts";
 import { FairQueue } from "@azimuth/foundation/fair-queue.ts";
-import type { Outcome } from "@azimuth/operations/operation.ts";
 import type { Backlog, ShedReason } from "./backlog.ts";
 import { ConcurrencyLimit, type LimitSettings } from "./concurrency-limit.ts";
-import { handledBytes, type Flow } from "./request-cost.ts";
+import type { Flow } from "./request-cost.ts";
 
-export interface Permit {
-  /** The estimate of how much the request reads or writes. */
-  readonly expectedBytes: number;
-  /**
-   * Frees the request's share of the limit, because it waits for a leader or another region. It then puts no load on
-   * any node, and must not block requests to healthy partitions.
-   */
-  readonly suspend: () => void;
-  /** Notes a node's response to one of the request's commands. */
-  readonly onServed: (queuedMs: number, outcome: Outcome, responseBytes: number) => void;
-  end(): void;
+/** An admitted request's share of the limit. */
+export interface Slot {
+  readonly demand: Demand;
+  readonly weight: number;
+  readonly began: number;
+  readonly isExcess: boolean;
+  /** The longest time for which one of its commands has waited at a node; undefined until a node has responded. */
+  queuedMs: number | undefined;
 }
 
 export interface Demand {
@@ -29,6 +25,8 @@ export interface Demand {
   /** The number of commands that the request sends, or its equivalent in work. */
   readonly commands: number;
   readonly bodyBytes: number;
+  /** Whether the request may already have had an effect. It then goes first, even if its client has gone. */
+  readonly hasBegun: boolean;
   readonly client: { readonly isGone: boolean } | undefined;
 }
 
@@ -40,8 +38,7 @@ export interface RequestQueueDeps {
 interface Waiting {
   readonly demand: Demand;
   readonly since: number;
-  readonly admit: (permit: Permit) => void;
-  readonly reject: (rejection: Error) => void;
+  readonly done: (result: Slot | ShedReason) => void;
 }
 
 const sweepPeriodMs = 100;
@@ -55,20 +52,19 @@ const overloadedForMs = 1000;
 const oldestTurn = { every: 12, afterMs: 2000 };
 /** A flow is short if it has less than this share of the longest one's requests. */
 const shortFlowShare = 1 / 8;
-/** The weight that may be suspended. All of it reaches a new leader at once. */
-const suspendedWeightMax = 4096;
 
 export class RequestQueue {
   readonly #deps: RequestQueueDeps;
   readonly #limit: ConcurrencyLimit;
   readonly #waiting = new FairQueue<Flow, Waiting>();
+  /** The waiting requests that have begun. They are never shed, and others wait until there are none. */
+  readonly #begun: Waiting[] = [];
   /** The number of each flow's requests in flight. */
   readonly #runningByFlow = new Map<Flow, number>();
   #running = 0;
   #inFlight = 0;
   /** The weight that was admitted beyond the limit. */
   #excess = 0;
-  #suspended = 0;
   /** The greatest length since the queue was last empty. */
   #peakLength = 0;
   #overloadedUntil = -Infinity;
@@ -85,20 +81,40 @@ export class RequestQueue {
     return this.#waiting.length;
   }
 
-  /** Returns a permit, at once if there is room. The promise is rejected if the request is shed. */
-  enter(demand: Demand): Permit | Promise<Permit> {
+  get backlog(): Backlog {
+    return this.#deps.backlog;
+  }
+
+  /** Returns a slot if there is room. */
+  tryEnter(demand: Demand): Slot | undefined {
     if (this.#running === 0 && this.#deps.clock.now() - this.#endedAt > idleMs) this.#limit.reset();
     if (this.length === 0 && this.#inFlight < this.#limit.value) return this.#begin(demand, false);
-    if (this.#mayExceedLimit(demand)) return this.#begin(demand, true);
-    return new Promise((admit, reject) => {
+    return this.#mayExceedLimit(demand) ? this.#begin(demand, true) : undefined;
+  }
+
+  /** Queues a request for which there was no room. `waitedMs` is the time that it has spent in queues before. */
+  wait(demand: Demand, waitedMs: number): Promise<Slot | ShedReason> {
+    return new Promise((done) => {
       const { clock, backlog } = this.#deps;
+      const waiting = { demand, since: clock.now() - waitedMs, done };
+      if (demand.hasBegun) return void this.#begun.push(waiting);
       if (this.length === 0) this.#peakLength = 0;
-      this.#waiting.add(demand.flow, { demand, since: clock.now(), admit, reject });
+      this.#waiting.add(demand.flow, waiting);
       if (this.length > this.#peakLength) this.#overloadedUntil = clock.now() + overloadedForMs;
       this.#peakLength = Math.max(this.#peakLength, this.length);
       if (this.#sweepTimer === undefined) this.#sweepTimer = clock.after(sweepPeriodMs, () => this.#sweep());
       backlog.add(this, demand.bodyBytes);
     });
+  }
+
+  release({ demand: { flow, commands }, weight, began, isExcess, queuedMs }: Slot): void {
+    const { clock } = this.#deps;
+    const ended = this.#endedAt = clock.now();
+    if (queuedMs !== undefined) {
+      this.#limit.adapt({ began, ended, queuedMs, lagMs: clock.lagMs(), weight, commands, inFlight: this.#inFlight });
+    }
+    this.#count(flow, -weight, isExcess);
+    this.#admitNext();
   }
 
   /** Returns whether a request of a flow without a queue may pass the flows that fill the limit. */
@@ -108,40 +124,10 @@ export class RequestQueue {
     return isMinority && this.#excess + flow.weigh(commands, bodyBytes) <= this.#limit.value / 2;
   }
 
-  #begin({ flow, commands, bodyBytes }: Demand, isExcess: boolean): Permit {
-    const { clock } = this.#deps;
-    const weight = flow.weigh(commands, bodyBytes);
-    const began = clock.now();
-    let state: "running" | "suspended" | "ended" = "running";
-    let queuedMs = 0;
-    let bytes = 0;
-    this.#count(flow, weight, isExcess);
-    return {
-      expectedBytes: flow.expectedBytes(commands, bodyBytes),
-      onServed(waitedMs, outcome, responseBytes) {
-        queuedMs = Math.max(queuedMs, waitedMs);
-        bytes += handledBytes(outcome, responseBytes);
-      },
-      suspend: () => {
-        if (state !== "running" || this.#suspended + weight > suspendedWeightMax) return;
-        state = "suspended";
-        this.#suspended += weight;
-        this.#count(flow, -weight, isExcess);
-        this.#admitNext();
-      },
-      end: () => {
-        const wasSuspended = state === "suspended";
-        state = "ended";
-        if (bytes > 0) flow.measured(bytes / commands);
-        if (wasSuspended) return void (this.#suspended -= weight);
-        this.#endedAt = clock.now();
-        this.#limit.adapt({
-          began, ended: this.#endedAt, queuedMs, lagMs: clock.lagMs(), weight, commands, inFlight: this.#inFlight,
-        });
-        this.#count(flow, -weight, isExcess);
-        this.#admitNext();
-      },
-    };
+  #begin(demand: Demand, isExcess: boolean): Slot {
+    const weight = demand.flow.weigh(demand.commands, demand.bodyBytes);
+    this.#count(demand.flow, weight, isExcess);
+    return { demand, weight, began: this.#deps.clock.now(), isExcess, queuedMs: undefined };
   }
 
   /** Adds a request to those in flight, or with a negative weight removes one. */
@@ -157,6 +143,10 @@ export class RequestQueue {
 
   #admitNext(): void {
     const { clock, backlog } = this.#deps;
+    while (this.#begun.length > 0 && this.#inFlight < this.#limit.value) {
+      const { demand, done } = this.#begun.shift()!;
+      done(this.#begin(demand, false));
+    }
     while (this.length > 0 && this.#inFlight < this.#limit.value) {
       const next = this.#takeNext();
       if (next.demand.client?.isGone === true) {
@@ -164,7 +154,7 @@ export class RequestQueue {
         continue;
       }
       backlog.admit(next.demand.bodyBytes, clock.now() - next.since);
-      next.admit(this.#begin(next.demand, false));
+      next.done(this.#begin(next.demand, false));
     }
   }
 
@@ -205,10 +195,11 @@ export class RequestQueue {
     this.#sweepTimer = this.length === 0 ? undefined : clock.after(sweepPeriodMs, () => this.#sweep());
   }
 
-  #shed({ demand, since, reject }: Waiting, reason: ShedReason): void {
+  #shed({ demand, since, done }: Waiting, reason: ShedReason): void {
     const now = this.#deps.clock.now();
     this.#overloadedUntil = now + overloadedForMs;
-    reject(this.#deps.backlog.shed(demand.bodyBytes, { reason, waitedMs: now - since }));
+    this.#deps.backlog.shed(demand.bodyBytes, { reason, waitedMs: now - since });
+    done(reason);
   }
 }
 

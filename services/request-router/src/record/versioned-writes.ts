@@ -11,7 +11,7 @@ export interface RecordedWrite extends RecordedKey {
   readonly versions: WriteVersions;
 }
 
-/** The part of the pipeline's context (pipeline.ts) to which writes are added. */
+/** The part of the pipeline's context (execute-plan.ts) to which writes are added. */
 interface RecordingContext extends DispatchContext {
   readonly requestState?: { writes: RecordedWrite[] | undefined };
 }

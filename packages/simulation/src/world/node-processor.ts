@@ -7,7 +7,7 @@
 // Only a response shows what its request has cost. A request is therefore executed when its turn begins, and reserves
 // its expected time. The response corrects that time, and is held back for it.
 import type { Timer } from "@azimuth/foundation/clock.ts";
-import type { VirtualTime } from "@azimuth/simulation/world/virtual-time.ts";
+import type { VirtualTime } from "./virtual-time.ts";
 
 interface Job {
   readonly workMs: number;

@@ -1,0 +1,40 @@
+// What the commands of a client's request (dispatch.ts) need from the router's load shedder. A request holds a share of
+// the shedder's limit only while one of its commands loads a node.
+import type { Clock } from "@azimuth/foundation/clock.ts";
+import type { Outcome } from "@azimuth/operations/operation.ts";
+
+export interface LoadPermit {
+  /** The estimate of how much the request reads or writes. */
+  readonly expectedBytes: number;
+  /** The time that the request has spent in a queue again so far. Its deadlines move by that much. */
+  readonly requeuedMs: number;
+  /** Returns true if the command may load a node now, until `release`. Otherwise it is resumed or shed later. */
+  acquire(command: WaitingCommand): boolean;
+  release(): void;
+  /** Notes whether a command waits for a partition. The share is given up while all commands do. */
+  setWaiting(command: WaitingCommand, isWaiting: boolean): void;
+  /** Gives up the share until the next `acquire`, because the request waits for something else than these nodes. */
+  suspend(): void;
+  /** Notes that a node has executed or shed a command, and the time for which it waited there. */
+  onServed(queuedMs: number, outcome: Outcome, responseBytes: number): void;
+}
+
+export type ShedCause = "overload" | "disconnected";
+
+export interface WaitingCommand {
+  /** Whether an earlier attempt may have taken effect. */
+  readonly mayHaveHappened: boolean;
+  resume(): void;
+  shed(cause: ShedCause): void;
+}
+
+/** Returns the clock to which a request's deadlines refer. It stands still while the request is queued again. */
+export function requestClock(clock: Clock, permit: LoadPermit | undefined): Clock {
+  return permit === undefined ? clock : {
+    now: () => clock.now() - permit.requeuedMs,
+    wallNow: () => clock.wallNow(),
+    after: (delayMs, callback) => clock.after(delayMs, callback),
+    every: (periodMs, callback) => clock.every(periodMs, callback),
+    defer: (callback) => clock.defer(callback),
+  };
+}

@@ -8,6 +8,7 @@
 //   npm run bench -- --sustained 5 [--against COMMIT]        a put's mean cost over so many minutes, beside etcd
 //   npm run bench -- --overload FILE [--against COMMIT]      served against offered load, beside etcd, plotted as HTML
 //   npm run bench -- --bursts 4 [--against COMMIT]           so many seconds of each largest request, sent at once
+//   npm run bench -- --bursts 4 --beside nothing,lost-quorum,stalled-disk,broken-link   the same beside each fault
 //   npm run bench -- --page [--against COMMIT]               the time of a page of 1 MB
 //   npm run bench -- --without scrubs,colocation             Azimuth beside itself without that background work
 //   npm run bench -- --record [--rounds 40] [--seconds 1]    the cost of the request log and tracing
@@ -55,6 +56,7 @@ import { asUser } from "./as-user.ts";
 import { syncedAppends } from "./disk.ts";
 import type { LoadResponse, LoadLength, LoadOrder, LoadResult } from "./load-generator.ts";
 import { operationNames, type OperationName } from "./operations.ts";
+import { burstFaults, shapeFor } from "./overload/burst-faults.ts";
 import { measureBursts } from "./overload/bursts.ts";
 import {
   lineOfStart, linesOfStarts, pairedCost, takeTurns, type PairedCost, type Turns,
@@ -106,7 +108,7 @@ const flagTypes = {
   drill: { type: "boolean", default: false },
   "long-drill": { type: "boolean", default: false }, "long-recording": { type: "boolean", default: false },
   partitions: text, items: text, soak: text, pause: text, starts: text, repair: text, sustained: text, without: text,
-  overload: text, bursts: text, page: { type: "boolean", default: false },
+  overload: text, bursts: text, beside: text, page: { type: "boolean", default: false },
   only: text, operations: text, seconds: text, rounds: text, connections: text,
   json: text, profile: text, directory: text, against: text, failover: text, idle: text, agreement: text,
 } as const;
@@ -140,6 +142,8 @@ if (sustainedMinutes !== undefined) {
 }
 if (flags.overload !== undefined) flags.only ??= "azimuth,etcd";
 if (flags.bursts !== undefined) flags.only = "azimuth";
+if (flags.beside !== undefined && flags.bursts === undefined) exitWithUsageError("--beside needs --bursts");
+const faults = pick(burstFaults, flags.beside ?? "nothing");
 const shapesWithout = { scrubs: { scrubSeconds: 0 }, colocation: { leaders: "spread" } } as const;
 const omittedWork = flags.without === undefined ? [] : pick(["scrubs", "colocation"] as const, flags.without);
 const chosenSystems = pick(systemNames, isAlone || flags.tls || flags.suite ? "azimuth" : flags.only);
@@ -237,7 +241,7 @@ async function benchExperiments(): Promise<void> {
 
 async function benchHeavyLoad(): Promise<void> {
   const run = { systems, seconds, say, isInterrupted: () => interrupted };
-  if (flags.bursts !== undefined) return measureBursts({ ...run, seconds: numberOf("bursts", 4) });
+  if (flags.bursts !== undefined) return measureBursts({ ...run, directory, faults, seconds: numberOf("bursts", 4) });
   const { measureOverload, measurePage } = await import("./overload/served-load.ts");
   if (flags.overload === undefined) return measurePage(run, rounds);
   return measureOverload({ ...run, seconds: numberOf("seconds", 6) }, flags.overload);
@@ -269,10 +273,10 @@ async function bench(): Promise<void> {
   }
   if (flags.tls || flags.encryption || flags.traces || flags.equal) return compareWithFirst(comparedSettings());
   const checkouts = await Promise.all(commits.map((commit) => loadCommit(commit, say)));
-  for (const name of chosenSystems) await start(name);
+  for (const name of chosenSystems) await start(name, name, shapeFor(faults));
   for (const { label, shape } of otherShapes) await start("azimuth", label, shape);
   for (const work of omittedWork) await start("azimuth", `no ${work}`, shapesWithout[work]);
-  for (const checkout of checkouts) await start("azimuth", checkout.label, {}, checkout);
+  for (const checkout of checkouts) await start("azimuth", checkout.label, shapeFor(faults), checkout);
   if (systems.length === 0) return;
   if (idleMegabytes !== undefined) {
     const periods = { rounds: numberOf("rounds", flags.quick ? 1 : 3), seconds: numberOf("seconds", 30) };

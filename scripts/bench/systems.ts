@@ -46,6 +46,8 @@ export interface ClusterShape {
   readonly keyFile?: string;
   /** The value of --regions. The load goes through the gateway to the first. */
   readonly regions?: string;
+  readonly nodesPerZone?: number;
+  readonly nodeDeadAfterMs?: number;
   readonly scrubSeconds?: number;
   readonly leaders?: "spread";
 }

@@ -12,7 +12,7 @@ import { linesOfStarts, takeTurns } from "../bench/paired-cost.ts";
 import { stopChild } from "../bench/processes.ts";
 import { profileTable, sumProfile } from "../bench/profile-summary.ts";
 import { medianInterval, verdict } from "../bench/record-cost.ts";
-import { compare, median } from "../bench/report.ts";
+import { compare, median, percentile, withOmittedRequests } from "../bench/report.ts";
 import { createSigner } from "../bench/sign.ts";
 
 test("the load generator's signature is one that the router accepts", () => {
@@ -116,4 +116,10 @@ test("a difference between two systems is noise unless all rounds agree on it", 
   assert.deepEqual(compare([80, 180, 70], [100, 200, 100]), ["0.80", "0.70–0.90"]);
   assert.deepEqual(compare([80, 220, 70], [100, 200, 100]), ["0.80", "0.70–1.10", "noise"]);
   assert.equal(compare([80], [100]).at(-1), "noise");
+});
+
+test("one pause in a thousand requests shows in the p99 only after the correction for coordinated omission", () => {
+  const latencies = [...Array<number>(999).fill(10), 1000];
+  assert.deepEqual(withOmittedRequests([10, 20, 45], 10), [10, 20, 45, 35, 25, 15]);
+  assert.deepEqual([latencies, withOmittedRequests(latencies, 10)].map((all) => percentile(all, 0.99)), [10, 890]);
 });

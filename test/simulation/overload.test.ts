@@ -53,7 +53,7 @@ for (const seed of ["1"]) {
 
 test("that scenario fails without load shedding", async () => {
   const { result } = await runSimulation({ seed: "1", scenario: "overload", loadMs: 0, loadShedding: false });
-  assert.match(result.violations.join("\n"), /was served with \d+% of a node's capacity/);
+  assert.match(result.violations.join("\n"), /was served with \d+% of the capacity/);
 });
 
 for (const ms of [200, 600, 1200]) {

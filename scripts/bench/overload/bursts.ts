@@ -1,9 +1,11 @@
 // Measures `npm run bench -- --bursts SECONDS`: for each operation at its largest size, as many requests as take that
 // long in turn are sent at once, without retries. Meanwhile another client puts small items into another table.
 import { once } from "node:events";
+import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import { Worker } from "node:worker_threads";
 import { DynamoConnection, encodeRequest, type DynamoResponse, type DynamoTarget } from "../dynamo-client.ts";
+import { besideFault, type BurstFault } from "./burst-faults.ts";
 import { heavyRequests, prepareDeletions, prepareHeavyTables } from "./heavy-requests.ts";
 import { resultOf, type Call } from "./open-load.ts";
 import type { OverloadRun } from "./served-load.ts";
@@ -16,12 +18,25 @@ const warmUpRequests = 4;
 const recoveryMs = 2000;
 const omissions = ['"UnprocessedKeys":{"', '"UnprocessedItems":{"', '{"Error":'];
 
-export async function measureBursts({ systems, seconds, say, isInterrupted }: OverloadRun): Promise<void> {
-  for (const { label, target } of systems) {
+export interface BurstRun extends OverloadRun {
+  /** The folder that has each system's data under its label. */
+  readonly directory: string;
+  readonly faults: readonly BurstFault[];
+}
+
+export async function measureBursts(run: BurstRun): Promise<void> {
+  const { seconds, say, isInterrupted } = run;
+  for (const { label, target, root } of run.systems) {
     if (target.kind !== "dynamodb") continue;
     await prepareHeavyTables(target);
-    for (const name of Object.keys(heavyRequests)) {
-      if (!isInterrupted()) say(`${label}, ${await measureBurst(target, name, seconds)}`);
+    for (const fault of run.faults) {
+      if (isInterrupted()) return;
+      const title = fault === "nothing" ? label : `${label} beside ${fault}`;
+      await besideFault({ target, root, folder: join(run.directory, label) }, fault, async () => {
+        for (const name of Object.keys(heavyRequests)) {
+          if (!isInterrupted()) say(`${title}, ${await measureBurst(target, name, seconds)}`);
+        }
+      });
     }
   }
 }

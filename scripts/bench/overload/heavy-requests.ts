@@ -10,6 +10,7 @@ export const pageNote = "x".repeat(180);
 const pages = "bench-pages";
 const large = "bench-large";
 const written = "bench-written";
+export { written as writtenTable };
 const vectors = "bench-vectors";
 const dimensions = 1024;
 const itemBytes = 400_000;
@@ -94,7 +95,7 @@ export function prepareDeletions(target: DynamoTarget, count: number): Promise<v
   return inParallel(count, (at) => writeBatch(target, written, [item(at)]));
 }
 
-async function createTable(target: DynamoTarget, TableName: string, members: object = {}): Promise<void> {
+export async function createTable(target: DynamoTarget, TableName: string, members: object = {}): Promise<void> {
   await sendOnce(target, requestFor("CreateTable", {
     TableName, BillingMode: "PAY_PER_REQUEST", KeySchema: [{ AttributeName: "id", KeyType: "HASH" }],
     AttributeDefinitions: [{ AttributeName: "id", AttributeType: "S" }], ...members,

@@ -14,7 +14,7 @@ import { inParallel, type System } from "../systems.ts";
 import { pageItems, pageNote, preparePages } from "./heavy-requests.ts";
 import { createCaller, etcdPage, offerLoad, type CallResult, type LoadKind } from "./open-load.ts";
 
-type Labelled = System & { readonly label: string };
+type Labelled = System & { readonly label: string; readonly root: string };
 
 export interface OverloadRun {
   readonly systems: readonly Labelled[];

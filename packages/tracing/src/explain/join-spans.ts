@@ -3,7 +3,7 @@
 // read or write that the router retried, and a follower's log write under its acknowledgement.
 import type { NodeTrace, RouterTrace } from "../admin-api.ts";
 import type { RecordedSpan, TraceSpan } from "../trace-types.ts";
-import { describeSpan, formatDuration, isFailedOrParked } from "./wording.ts";
+import { describeSpan, formatDuration, isFailedAttempt, isFailedOrParked } from "./wording.ts";
 
 export interface JoinedSpans {
   readonly spans: readonly TraceSpan[];
@@ -62,7 +62,7 @@ function whyMissing(attempt: RecordedSpan, nodes: ReadonlyMap<string, NodeTrace 
   const name = String(attempt.attributes["node"]);
   const node = nodes.get(name);
   // A node that only redirected the router did nothing that the attempt's span does not show.
-  if (hasResponse(attempt) && isFailedOrParked(attempt)) return [];
+  if (hasResponse(attempt) && isFailedAttempt(attempt)) return [];
   if (attempt.attributes["sampled"] !== true) {
     return [`The request was not sampled when it was sent to ${name}, so that node recorded no spans.`];
   }
@@ -79,7 +79,7 @@ function placeEvent(event: RecordedSpan, spans: readonly RecordedSpan[]): readon
   const isOfWrite = ({ attributes: { follower, index } }: RecordedSpan): boolean =>
     follower === event.process && Number(index) >= Number(firstIndex) && Number(index) <= Number(lastIndex);
   const waited = spans.filter((span) => span.attributes["partition"] === partition)
-    .filter(event.name === "election" ? isFailedAttempt : isOfWrite);
+    .filter(event.name === "election" ? isFailedOrParked : isOfWrite);
   const ids = new Set(waited.map((span) => (event.name === "election" ? span.parent : span.id)));
   return spans.filter((span) => ids.has(span.id) && span.start < end && end <= (span.end ?? end) + 1).map((parent) => ({
     ...event, id: `${event.id}-${parent.id}`, parent: parent.id, start: Math.max(event.start, parent.start),

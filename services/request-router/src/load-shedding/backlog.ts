@@ -5,8 +5,9 @@ import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { BoundGauge } from "@azimuth/foundation/metrics.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
 
-/** Why a request was shed: it waited too long, the queues were full, or its client had gone. */
-export type ShedReason = "timeout" | "full" | "disconnected";
+/** Why a request was shed: it waited too long, the queues were full, its client had gone, or others like it had. */
+export const shedReasons = ["timeout", "full", "disconnected", "early"] as const;
+export type ShedReason = (typeof shedReasons)[number];
 
 export interface BacklogDeps {
   readonly clock: Pick<Clock, "now">;
@@ -55,6 +56,10 @@ export class Backlog {
     this.#limits = limits;
   }
 
+  get queued(): number {
+    return this.#requests;
+  }
+
   get waitMsMax(): number {
     return this.#limits.waitMsMax;
   }
@@ -82,10 +87,14 @@ export class Backlog {
     if (waitedMs >= warnAfterMs) this.#warn(waitedMs);
   }
 
-  /** Counts a request as shed. */
+  /** Removes a queued request that is shed. */
   shed(bodyBytes: number, { reason, waitedMs }: { readonly reason: ShedReason; readonly waitedMs: number }): void {
-    probe("the load shedder rejected a request");
     this.#remove(bodyBytes);
+    this.countShed(reason, waitedMs);
+  }
+
+  countShed(reason: ShedReason, waitedMs = 0): void {
+    probe("the load shedder rejected a request");
     this.#rejected++;
     this.#deps.countShed(reason);
     this.#warn(waitedMs);

@@ -21,7 +21,8 @@ const limitMax = 2048;
 const shrinkBy = 0.75;
 /** The wait at a node above which the limit falls. It rises below half of this. */
 const queuedMsMax = 100;
-const busyLagMs = 8;
+/** The lateness of its timers above which a router is short of CPU time. */
+export const busyLagMs = 8;
 /** The latencies at which a busy router stops raising the limit, and lowers it. */
 const busyLatencyMs = { hold: 75, shrink: 250 };
 /** The limit rises by this share of the weight of bytes, because heartbeats and small requests wait behind them. */

@@ -6,6 +6,7 @@
 //   node therefore delays no other, and a put does not wait behind scans.
 // - Batches, transactions, vector searches and writes of large items load many nodes, and have one queue each.
 // - A request with a large body waits before it is parsed, because parsing it would block the router.
+import { overloadError } from "@azimuth/cluster/client/outcomes.ts";
 import type { Command } from "@azimuth/cluster/delivery/address.ts";
 import type { Destination } from "@azimuth/cluster/delivery/dispatch.ts";
 import type { AwakeClock } from "@azimuth/foundation/awake-clock.ts";
@@ -13,14 +14,15 @@ import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { Metrics } from "@azimuth/foundation/metrics.ts";
 import type { Plan } from "@azimuth/operations/plan.ts";
 import { queueFactor } from "@azimuth/rpc/request-timeouts.ts";
-import { Backlog, type BacklogLimits, type ShedReason } from "./backlog.ts";
+import { Backlog, shedReasons, type BacklogLimits, type ShedReason } from "./backlog.ts";
 import type { LimitSettings } from "./concurrency-limit.ts";
+import { EarlyRejection } from "./early-rejection.ts";
 import { Flows } from "./request-cost.ts";
 import { RequestPermit, type Place, type ShedRequest } from "./request-permit.ts";
 import { RequestQueue } from "./request-queue.ts";
 
 export interface LoadShedder {
-  /** Returns the permit of a request that has just arrived. It holds no slot yet. */
+  /** Returns the permit of a request that has just arrived. It holds no slot yet. Throws if it is shed at once. */
   permitFor(request: ShedRequest): RequestPermit;
 }
 
@@ -71,7 +73,7 @@ export function createLoadShedder(deps: LoadShedderDeps, timeLimitMs: number): L
   const waiting = metrics.gauge("WaitingRequests", "Requests queued by the load shedder", ["Size"]);
   const shed = metrics.counter("ShedRequests", "Requests that the load shedder dropped from its queues", ["Reason"]);
   // Prometheus computes no increase for the first sample of a series.
-  for (const Reason of ["timeout", "full", "disconnected"] satisfies ShedReason[]) shed.labels({ Reason }).increment(0);
+  for (const Reason of shedReasons) shed.labels({ Reason }).increment(0);
   const backlogOf = (size: keyof typeof queueFactor): Backlog => {
     const limits: BacklogLimits =
       { name: `${size} requests`, bytesMax: queuedBytesMax[size], waitMsMax: timeLimitMs * queueFactor[size] };
@@ -98,8 +100,18 @@ export function createLoadShedder(deps: LoadShedderDeps, timeLimitMs: number): L
     const queue = queues[plan.kind] ??= new RequestQueue(ofSmall, settingsOf(plan.kind));
     return { queue, flow, commands: work.commands };
   };
-  const permitDeps = { clock, placeOf };
-  return { permitFor: (request) => new RequestPermit(permitDeps, request) };
+  const early = new EarlyRejection(clock);
+  const permitDeps = { clock, placeOf, noteAbandoned: (request: ShedRequest) => early.noteAbandoned(request) };
+  // Creating an exception would cost as much as the rest of a rejection.
+  const earlyError = overloadError("clients are giving up on the requests in the router's queue");
+  return {
+    permitFor(request) {
+      const isRejected = request.body.length < largeBytesMin && early.rejects(request, ofSmall.backlog.queued);
+      if (!isRejected) return new RequestPermit(permitDeps, request);
+      ofSmall.backlog.countShed("early");
+      throw earlyError;
+    },
+  };
 }
 
 function workOf(deps: LoadShedderDeps, plan: Exclude<Plan, { kind: "control" | "transfer" }>): Work | undefined {

@@ -23,6 +23,8 @@ export interface RequestPermitDeps {
   readonly clock: Pick<Clock, "now" | "defer">;
   /** Returns undefined for a request that goes to no partition. */
   placeOf(request: ShedRequest, plan: Plan | undefined): Place | undefined;
+  /** Is called for a request for one item whose client has given up, unless it had to wait for its partition. */
+  noteAbandoned(request: ShedRequest): void;
 }
 
 export class RequestPermit implements LoadPermit, SuspendedRequest {
@@ -109,6 +111,9 @@ export class RequestPermit implements LoadPermit, SuspendedRequest {
 
   end(): void {
     this.#hasEnded = true;
+    const isForOneItem = this.#plan?.kind === "write" || this.#plan?.kind === "point-read";
+    const isAbandoned = isForOneItem && this.#waiting === undefined && this.#request.client?.isGone === true;
+    if (isAbandoned) this.#deps.noteAbandoned(this.#request);
     if (this.#handledBytes > 0) this.#place?.flow.measured(this.#handledBytes / this.#place.commands);
     this.#leave();
   }

@@ -1,0 +1,115 @@
+// One table's failure does not spread: requests that wait for a partition hold no permit, cause little load, and pass
+// the limit again afterwards.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { within } from "@azimuth/simulation/checks/within.ts";
+import { LimitedNodes } from "@azimuth/simulation/overload/limited-nodes.ts";
+import { createTable } from "@azimuth/workloads/workload.ts";
+import { startFaultyCluster } from "./faulty-cluster.ts";
+
+type Cluster = Awaited<ReturnType<typeof startFaultyCluster>>;
+type Request = readonly [operation: string, input: object];
+
+const items = (count: number, bytes: number, number: number) =>
+  Array.from({ length: count }, (_, at) => ({ id: { S: `${number}-${at}` }, text: { S: "x".repeat(bytes) } }));
+const batch = (count: number, bytes: number) => (table: string, number: number): Request =>
+  ["BatchWriteItem", { RequestItems: { [table]: items(count, bytes, number).map((Item) => ({ PutRequest: { Item } })) } }];
+const put = (bytes: number) => (TableName: string, number: number): Request => ["PutItem", { TableName, Item: items(1, bytes, number)[0] }];
+
+/** Sends requests at a fixed rate, from clients that never give up. */
+function offer({ world }: Cluster, count: number, periodMs: number, build: (number: number) => Request) {
+  return Promise.all(Array.from({ length: count }, async (_, number) => {
+    await world.sleep(number * periodMs);
+    const sentAt = world.now();
+    const response = await world.request("router-1", ...build(number), {});
+    return { ...response, atMs: number * periodMs, ms: world.now() - sentAt };
+  }));
+}
+
+/** Returns a cluster in which the table `failed` has lost two replicas, and "things" and the ledger at most one. */
+async function withFailedTable(fault: object) {
+  const cluster = await startFaultyCluster("failed table", { routers: 1, nodesPerZone: 2, partitionsPerTable: 1, nodeDeadAfterMs: 1e7 });
+  const { world, client } = cluster;
+  await within(world, 20_000, offer(cluster, 1, 0, () => requests.transactions("things", 0)), "there is no ledger");
+  await cluster.wait(3000);
+  const needed = [...Map.groupBy(cluster.replicas(), ({ group }) => group).values()].map((all) => all.map(({ node }) => node));
+  for (let number = 0; ; number++) {
+    const failed = `failed-${number}`;
+    await within(world, 60_000, createTable({ time: world, clients: [client] } as never, failed, false), "there is no table");
+    await cluster.wait(500);
+    const pair = cluster.replicas().filter(({ table }) => table === failed).map(({ node }) => node).slice(0, 2);
+    if (needed.some((nodes) => pair.every((node) => nodes.includes(node)))) continue;
+    for (const target of pair) cluster.inject({ ...fault, target });
+    return { cluster, failed };
+  }
+}
+
+const requests = {
+  "batches of 1.2 MB": batch(4, 300_000),
+  "puts of 200 KB": put(200_000),
+  "batches of 200 KB": batch(25, 8000),
+  "transactions": (TableName: string, number: number): Request =>
+    ["TransactWriteItems", { TransactItems: items(40, 1, number).map((Item) => ({ Put: { TableName, Item } })) }],
+  "strong scans": (TableName: string): Request => ["Scan", { TableName, ConsistentRead: true }],
+};
+
+for (const fault of [{ kind: "kill" }, { kind: "pause" }, { kind: "slow-disk", ms: 3_600_000 }]) {
+  test(`requests to a table that lost its quorum by ${fault.kind} delay no request to another`, async () => {
+    const { cluster, failed } = await withFailedTable(fault);
+    await within(cluster.world, 60_000, offer(cluster, 1, 0, () => put(1)(failed, 0)), "a put did not end");
+    for (const [name, build] of Object.entries(requests)) {
+      const offered = Promise.all([failed, "things"].map((table) => offer(cluster, 8, 400, (number) => build(table, number))));
+      const [ofFailed, healthy] = await within(cluster.world, 60_000, offered, `${name} did not end`);
+      assert.deepEqual(healthy!.filter(({ status, ms }) => status !== 200 || ms > 300).map(({ ms }) => ms), [], name);
+      if (name === "strong scans" && fault.kind === "slow-disk") continue;
+      for (const { status, body } of ofFailed!) assert.match(`${status} ${body}`, /^500 .*node-\d/, name);
+    }
+  });
+}
+
+test("a thousand requests without a quorum fail at their deadline, and cause few attempts", async () => {
+  const { cluster, failed } = await withFailedTable({ kind: "kill" });
+  await cluster.wait(3000);
+  let attempts = 0;
+  cluster.world.network.watch = (_from, _to, message) => void (message.kind === "request" && message.method === "write" && attempts++);
+  const calls = await within(cluster.world, 60_000, offer(cluster, 1000, 1, (number) => put(1)(failed, number)), "no end");
+  assert.deepEqual(calls.filter(({ ms, body }) => ms < 5000 || ms > 5100 || !/changed nothing.*no leader known/.test(body)), []);
+  // Eight commands retry every 20 ms for 6 s. If all did, they would make 250,000 attempts.
+  assert.ok(attempts < 3000, `${attempts} attempts`);
+});
+
+/** Returns a cluster whose only partition serves 100 requests/s. */
+async function limitedCluster() {
+  const cluster = await startFaultyCluster("limited", { routers: 1, partitionsPerTable: 1 });
+  await cluster.wait(3000);
+  cluster.world.network.costs = new LimitedNodes(cluster.world, 10);
+  return cluster;
+}
+
+async function assertServesCapacity(cluster: Cluster, fromMs: number) {
+  const offered = offer(cluster, (fromMs + 5000) / 5, 5, (number) => put(1)("things", number));
+  const calls = (await within(cluster.world, 90_000, offered, "no end")).filter(({ atMs }) => atMs >= fromMs);
+  assert.deepEqual(calls.filter(({ status }) => status >= 500), []);
+  const served = calls.filter(({ status, ms }) => status === 200 && ms < 1000).length / 5;
+  assert.ok(served >= 80, `${served} requests/s`);
+}
+
+test("2 s after an outage under overload, 80% of the capacity is served within a second", async () => {
+  const cluster = await limitedCluster();
+  cluster.world.time.after(2000, () => [1, 2, 3].forEach((node) => cluster.inject({ kind: "kill", target: `node-${node}`, forMs: 3000 })));
+  await assertServesCapacity(cluster, 7000);
+});
+
+test("a node reports its load through a relay too", async () => {
+  const cluster = await limitedCluster();
+  cluster.inject({ kind: "cut", target: cluster.leader(), from: "router-1" });
+  await cluster.wait(3000);
+  await assertServesCapacity(cluster, 2000);
+});
+
+test("a burst of ten seconds from patient clients is served completely across a failover", async () => {
+  const cluster = await limitedCluster();
+  cluster.world.time.after(1000, () => cluster.inject({ kind: "kill", target: cluster.leader() }));
+  const calls = await within(cluster.world, 60_000, offer(cluster, 1000, 0.1, (number) => put(1)("things", number)), "no end");
+  assert.deepEqual(calls.filter(({ status }) => status !== 200), []);
+});

@@ -68,7 +68,7 @@ function setUp({ lagMs = 0 } = {}) {
       permit.end();
     }
   };
-  return { time, logged, seen, send, serve, inFlight };
+  return { time, logged, seen, send, serve, inFlight, shedder };
 }
 
 test("a burst of a thousand requests is fully served by a cluster that manages 100 requests/s", async () => {
@@ -223,4 +223,60 @@ test("a large batch has 1 MB in flight, until half of its time has passed", asyn
   assert.equal(sent.length, 5);
   await time.advance(stepMs);
   assert.equal(sent.length, 25);
+});
+
+test("the oldest requests that wait for a partition are shed beyond a third of the queues' bytes", async () => {
+  const { time, send, inFlight } = setUp();
+  const shed: number[] = [];
+  for (let number = 0; number < 24; number++) {
+    send(1, { bytes: 8 << 20 });
+    await time.advance(stepMs);
+    inFlight[number]!.permit.suspend();
+    inFlight[number]!.permit.setWaiting({ mayHaveHappened: false, resume() {}, shed: () => void shed.push(number) }, true);
+  }
+  assert.deepEqual(shed, [0, 1, 2]);
+});
+
+test("after an outage a request queues again, and one that may have had an effect goes first", async () => {
+  const { time, send, serve, inFlight } = setUp();
+  const resumed: boolean[] = [];
+  send(10, { bytes: 8 << 20 });
+  const permits = [];
+  while (permits.length < 2) {
+    await time.advance(stepMs);
+    permits.push(inFlight.pop()!.permit);
+    permits.at(-1)!.suspend();
+  }
+  for (const [at, mayHaveHappened] of [false, true].entries()) {
+    assert.equal(permits[at]!.acquire({ mayHaveHappened, resume: () => void resumed.push(mayHaveHappened), shed() {} }), false);
+  }
+  await time.advance(2000);
+  serve(1);
+  await time.advance(stepMs);
+  assert.deepEqual([resumed, inFlight.length, permits[1]!.requeuedMs], [[true], 0, 2000 + stepMs]);
+});
+
+test("a busy router with a long queue rejects before parsing, only for the table and the time in which clients give up", async () => {
+  for (const lagMs of [0, 50]) {
+    const { time, send, shedder } = setUp({ lagMs });
+    const request = (TableName: string, isGone = false) => {
+      const body = Buffer.from(JSON.stringify({ Item: { TableName: { S: '"TableName":"other"' } }, TableName }));
+      return { target: { operation: "PutItem" }, body, client: { isGone } } as never;
+    };
+    const rejected = () => ["hasty", "other"].filter((table) => {
+      try {
+        return !shedder.permitFor(request(table));
+      } catch (error) {
+        return (error as Error).name === "ThrottlingException";
+      }
+    });
+    const abandoned = shedder.permitFor(request("hasty", true));
+    await abandoned.enter({ kind: "write", command: { partition: 1, node: 1 } } as never);
+    abandoned.end();
+    assert.deepEqual(rejected(), []);
+    send(1000);
+    assert.deepEqual(rejected(), lagMs > 0 ? ["hasty"] : []);
+    await time.advance(10_000);
+    assert.deepEqual(rejected(), []);
+  }
 });

@@ -23,8 +23,8 @@ const shrinkBy = 0.75;
 const queuedMsMax = 100;
 /** The lateness of its timers above which a router is short of CPU time. */
 export const busyLagMs = 8;
-/** The latencies at which a busy router stops raising the limit, and lowers it. */
-const busyLatencyMs = { hold: 75, shrink: 250 };
+/** The latency at which a busy router lowers the limit. */
+const busyLatencyMs = 250;
 /** The limit rises by this share of the weight of bytes, because heartbeats and small requests wait behind them. */
 const byteGrowth = 0.25;
 
@@ -65,11 +65,8 @@ export class ConcurrencyLimit {
       return this.#shrink(sample, Math.max(limitMin, factor * Math.min(inFlight, this.#value)));
     }
     const floor = isBusy ? this.#initial / 2 : this.#initial;
-    if (this.#value >= floor) {
-      const isSlow = latencyMs > (isBusy ? busyLatencyMs.shrink : this.#slowMs);
-      if (isSlow) return this.#shrink(sample, Math.max(floor, shrinkBy * this.#value));
-      if (isBusy && latencyMs > busyLatencyMs.hold) return;
-    }
+    const isSlow = latencyMs > (isBusy ? busyLatencyMs : this.#slowMs);
+    if (isSlow && this.#value >= floor) return this.#shrink(sample, Math.max(floor, shrinkBy * this.#value));
     const isNeeded = 2 * inFlight > this.#value;
     if (!isNeeded || queuedMs > queuedMsMax / 2) return;
     const step = isBusy ? 1 : commands + byteGrowth * (weight - commands);

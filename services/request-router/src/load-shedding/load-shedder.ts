@@ -15,7 +15,6 @@ import type { Metrics } from "@azimuth/foundation/metrics.ts";
 import type { Plan } from "@azimuth/operations/plan.ts";
 import { queueFactor } from "@azimuth/rpc/request-timeouts.ts";
 import { Backlog, shedReasons, type BacklogLimits, type ShedReason } from "./backlog.ts";
-import type { LimitSettings } from "./concurrency-limit.ts";
 import { EarlyRejection } from "./early-rejection.ts";
 import { Flows } from "./request-cost.ts";
 import { RequestPermit, type Place, type ShedRequest } from "./request-permit.ts";
@@ -37,20 +36,15 @@ export const largeBytesMin = 256 << 10;
 const largeWriteBytesMin = 128 << 10;
 
 /** The limits of the queues are weights (request-cost.ts). A page of 1 MB weighs about 200. */
+const ofItems = { initial: 64, slowMs: 1000 };
+const ofPages = { ...ofItems, initial: 256 };
+const ofBatches = { ...ofItems, initial: 128 };
+/** A transaction takes up to four round trips. */
+const ofTransactions = { ...ofPages, slowMs: 3000 };
 const limitSettings = {
-  "write": { initial: 64, slowMs: 1000 },
-  "point-read": { initial: 64, slowMs: 1000 },
-  "range-read": { initial: 256, slowMs: 1000 },
-  "stream-read": { initial: 256, slowMs: 1000 },
-  "search": { initial: 128, slowMs: 1000 },
-  "batch": { initial: 128, slowMs: 1000 },
-  "large": { initial: 128, slowMs: 1000 },
-  // These take two and four round trips.
-  "transact-get": { initial: 256, slowMs: 2000 },
-  "transact-write": { initial: 256, slowMs: 3000 },
+  "write": ofItems, "point-read": ofItems, "range-read": ofPages, "stream-read": ofPages,
+  "search": ofBatches, "batch": ofBatches, "transact-get": ofTransactions, "transact-write": ofTransactions,
 };
-/** A request that takes this share of a short time limit is slow in any case. */
-const slowShareMax = 0.6;
 /** The least weights of reads of unknown size. They bound a burst of heavy ones that no estimate has foreseen. */
 const pageCommands = 8;
 const searchCommands = 32;
@@ -82,10 +76,8 @@ export function createLoadShedder(deps: LoadShedderDeps, timeLimitMs: number): L
     return new Backlog({ clock, log, waiting: waiting.labels({ Size: size }), countShed }, limits);
   };
   const ofSmall = { clock, backlog: backlogOf("small") };
-  const forLarge = new RequestQueue({ clock, backlog: backlogOf("large") }, limitSettings.large);
+  const forLarge = new RequestQueue({ clock, backlog: backlogOf("large") }, ofBatches);
   const queuesByNode: Partial<Record<Plan["kind"], RequestQueue>>[] = [];
-  const settingsOf = (kind: keyof typeof limitSettings): LimitSettings =>
-    ({ ...limitSettings[kind], slowMs: Math.min(limitSettings[kind].slowMs, slowShareMax * timeLimitMs) });
   const flows = new Flows();
   const placeOf = ({ target, body }: ShedRequest, plan: Plan | undefined): Place | undefined => {
     if (body.length >= largeBytesMin) return { queue: forLarge, flow: flows.of(target.operation, -1), commands: 1 };
@@ -97,7 +89,7 @@ export function createLoadShedder(deps: LoadShedderDeps, timeLimitMs: number): L
     // Replicating a large item occupies the followers as much as the leader.
     const isLargeWrite = plan.kind === "write" && flow.expectedBytes(1, body.length) >= largeWriteBytesMin;
     const queues = queuesByNode[isLargeWrite ? 0 : work.node] ??= {};
-    const queue = queues[plan.kind] ??= new RequestQueue(ofSmall, settingsOf(plan.kind));
+    const queue = queues[plan.kind] ??= new RequestQueue(ofSmall, limitSettings[plan.kind]);
     return { queue, flow, commands: work.commands };
   };
   const early = new EarlyRejection(clock);

@@ -48,8 +48,6 @@ const idleMs = 1000;
 const shortWaitMs = 100;
 /** How long the newest requests go first after the queue has grown or lost one. */
 const overloadedForMs = 1000;
-/** Even then, one turn in so many goes to a request whose client has waited this long. */
-const oldestTurn = { every: 12, afterMs: 2000 };
 /** A flow is short if it has less than this share of the longest one's requests. */
 const shortFlowShare = 1 / 8;
 
@@ -69,7 +67,6 @@ export class RequestQueue {
   #peakLength = 0;
   #overloadedUntil = -Infinity;
   #endedAt = -Infinity;
-  #lateTurns = 0;
   #sweepTimer: Timer | undefined;
 
   constructor(deps: RequestQueueDeps, settings: LimitSettings) {
@@ -162,9 +159,7 @@ export class RequestQueue {
     const now = this.#deps.clock.now();
     const inTurn = this.#waiting.flows().next().value!;
     const waitedMs = now - this.#waiting.entriesOf(inTurn)[0]!.since;
-    const isInOrder = now > this.#overloadedUntil || waitedMs <= shortWaitMs
-      || (waitedMs >= oldestTurn.afterMs && ++this.#lateTurns % oldestTurn.every === 0);
-    if (isInOrder) return this.#waiting.take(inTurn)!;
+    if (now > this.#overloadedUntil || waitedMs <= shortWaitMs) return this.#waiting.take(inTurn)!;
     // The newest request nearly always belongs to a hot partition, so the flows that did not cause the queue go first.
     const longest = this.#lengthOf(this.#longestFlow());
     const flows = [...this.#waiting.flows()];

@@ -228,6 +228,11 @@ export class Raft {
     return this.#core.progress.get(replica)?.inflights.bytes ?? 0;
   }
 
+  /** Returns the last entry that a replica has acknowledged, and the next one for it. Only a leader knows them. */
+  positionOf(replica: ReplicaId): { readonly match: number; readonly next: number } | undefined {
+    return this.#core.progress.get(replica);
+  }
+
   hasReady(): boolean {
     return this.#ready.hasReady();
   }

@@ -56,7 +56,7 @@ export interface ReplicationLimits {
   readonly nodeLogBytesMax: number;
   /** The limit on their entries, each of which takes about 100 bytes of memory. */
   readonly nodeLogEntriesMax: number;
-  /** Bytes of committed entries in flight to one node: half of the queue at which the transport drops them. */
+  /** The most bytes of committed entries in flight to one node: half of the queue at which the transport drops them. */
   readonly catchUpWindowBytes: number;
 }
 

@@ -203,11 +203,13 @@ test("a leader's short absence costs no copy when the backlog of another member 
   assert.equal(copiedBytes(leader), 0);
 });
 
+const positionOf = () => ({ match: 0, next: 1 });
+
 test("a group that was refused has its turn before another sends again, unless it stops asking", () => {
   const clock = new VirtualClock();
   const window = new CatchUpWindow(clock, 100);
   let inflight = 100;
-  const [busy, other] = [1, 2].map((id) => ({ id, raft: { inflightBytesTo: () => inflight } })) as unknown as [Group, Group];
+  const [busy, other] = [1, 2].map((id) => ({ id, raft: { inflightBytesTo: () => inflight, positionOf } })) as unknown as [Group, Group];
   const ask = (...groups: Group[]) => groups.map((group) => window.admits(group, 3));
   assert.deepEqual(ask(busy, other), [true, false]);
   inflight = 0;
@@ -222,7 +224,7 @@ test("a group that was refused has its turn before another sends again, unless i
 test("slow reads of a backlog are spread over several batches, each with at least one append", () => {
   const clock = new VirtualClock();
   const window = new CatchUpWindow(clock, 100);
-  const group = { id: 1, raft: { inflightBytesTo: () => 0 } } as unknown as Group;
+  const group = { id: 1, raft: { inflightBytesTo: () => 0, positionOf } } as unknown as Group;
   const appendsAt = (readMs: number): number => {
     window.beginBatch();
     let appends = 0;
@@ -231,3 +233,26 @@ test("slow reads of a backlog are spread over several batches, each with at leas
   };
   assert.deepEqual([1, 30, 300, 1].map(appendsAt), [8, 2, 1, 8]);
 });
+
+for (const [appendMs, roundTripMs] of [[300, 0], [100, 0], [20, 200], [100, 1000]] as const) {
+  test(`a backlog fills a link of ${1000 / appendMs | 0} MB/s and ${roundTripMs} ms, but queues little before a heartbeat`, () => {
+    const clock = new VirtualClock();
+    const window = new CatchUpWindow(clock, 16 << 20);
+    const acknowledgedAt: number[] = [];
+    const match = () => acknowledgedAt.filter((at) => at <= clock.now()).length;
+    const raft = {
+      inflightBytesTo: () => (acknowledgedAt.length - match()) << 20,
+      positionOf: () => ({ match: match(), next: acknowledgedAt.length + 1 }),
+    };
+    const group = { id: 1, raft } as unknown as Group;
+    let [freeAt, queueMs] = [0, 0];
+    for (const end = clock.now() + 60_000; clock.now() < end; clock.advance(10)) {
+      for (window.beginBatch(); window.admits(group, 3); acknowledgedAt.push(freeAt + roundTripMs)) {
+        queueMs = Math.max(queueMs, freeAt - clock.now());
+        freeAt = Math.max(freeAt, clock.now()) + appendMs;
+      }
+    }
+    assert.ok(match() * appendMs >= 0.8 * 60_000 && queueMs <= 2 * appendMs + 200,
+      `${match()} appends, behind up to ${queueMs} ms`);
+  });
+}

@@ -8,6 +8,7 @@ import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { ReplicaId } from "@azimuth/raft/types.ts";
 import type { Group } from "../group.ts";
 import { nodeOfReplica } from "../host-api.ts";
+import { WindowSize } from "./window-size.ts";
 
 /** The time after which unacknowledged entries no longer count, because their replica may be gone. */
 const inflightMsMax = 10_000;
@@ -16,7 +17,18 @@ const turnMsMax = 1000;
 /** Reads of the log block the event loop. On a busy machine, a whole window would take longer than an election. */
 const batchMsMax = 50;
 
+/** An append whose acknowledgement is being timed. */
+interface TimedAppend {
+  readonly group: Group;
+  readonly to: ReplicaId;
+  readonly index: number;
+  readonly at: number;
+  peakBytes: number;
+}
+
 interface NodeWindow {
+  readonly size: WindowSize;
+  timed?: TimedAppend | undefined;
   readonly sentByGroup: Map<Group, { readonly to: ReplicaId; readonly at: number }>;
   readonly servedInRound: Set<number>;
   /** The groups that wait for their turn in this round, in the order of their last requests. */
@@ -49,26 +61,32 @@ export class CatchUpWindow {
       servedInRound.clear();
     }
     refusedAtByGroup.delete(group.id);
-    if (now - this.#firstAdmittedAt > batchMsMax || inflightBytes(window, now) >= this.#bytesMax) {
+    const bytes = inflightBytes(window, now);
+    resize(window, bytes, now);
+    if (now - this.#firstAdmittedAt > batchMsMax || bytes >= window.size.bytes) {
       refusedAtByGroup.set(group.id, now);
       return false;
     }
     this.#firstAdmittedAt = Math.min(this.#firstAdmittedAt, now);
     servedInRound.add(group.id);
     sentByGroup.set(group, { to, at: now });
+    window.timed ??= { group, to, index: group.raft.positionOf(to)!.next, at: now, peakBytes: bytes };
     return true;
   }
 
   forget(group: Group): void {
-    for (const { sentByGroup, servedInRound } of this.#windowByNode.values()) {
-      sentByGroup.delete(group);
-      servedInRound.delete(group.id);
+    for (const window of this.#windowByNode.values()) {
+      window.sentByGroup.delete(group);
+      window.servedInRound.delete(group.id);
+      if (window.timed?.group === group) window.timed = undefined;
     }
   }
 
   #windowOf(node: number): NodeWindow {
-    const window = this.#windowByNode.get(node)
-      ?? { sentByGroup: new Map(), servedInRound: new Set(), refusedAtByGroup: new Map() };
+    const window = this.#windowByNode.get(node) ?? {
+      size: new WindowSize(this.#bytesMax),
+      sentByGroup: new Map(), servedInRound: new Set(), refusedAtByGroup: new Map(),
+    };
     this.#windowByNode.set(node, window);
     return window;
   }
@@ -80,6 +98,15 @@ function hasWaitingGroup({ refusedAtByGroup }: NodeWindow, now: number): boolean
     refusedAtByGroup.delete(group);
   }
   return false;
+}
+
+function resize(window: NodeWindow, bytesInFlight: number, now: number): void {
+  const { timed } = window;
+  if (timed === undefined) return;
+  timed.peakBytes = Math.max(timed.peakBytes, bytesInFlight);
+  const isAcknowledged = (timed.group.raft.positionOf(timed.to)?.match ?? 0) >= timed.index;
+  if (isAcknowledged) window.size.acknowledged(now - timed.at, timed.peakBytes);
+  if (isAcknowledged || !window.sentByGroup.has(timed.group)) window.timed = undefined;
 }
 
 function inflightBytes({ sentByGroup }: NodeWindow, now: number): number {

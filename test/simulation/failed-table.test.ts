@@ -71,7 +71,10 @@ test("a thousand requests without a quorum fail at their deadline, and cause few
   const { cluster, failed } = await withFailedTable({ kind: "kill" });
   await cluster.wait(3000);
   let attempts = 0;
-  cluster.world.network.watch = (_from, _to, message) => void (message.kind === "request" && message.method === "write" && attempts++);
+  cluster.world.network.watch = (_from, _to, message) => {
+    if (message.kind === "request" && message.method === "write") attempts++;
+    return () => {};
+  };
   const calls = await within(cluster.world, 60_000, offer(cluster, 1000, 1, (number) => put(1)(failed, number)), "no end");
   assert.deepEqual(calls.filter(({ ms, body }) => ms < 5000 || ms > 5100 || !/changed nothing.*no leader known/.test(body)), []);
   // Eight commands retry every 20 ms for 6 s. If all did, they would make 250,000 attempts.

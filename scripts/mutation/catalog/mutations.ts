@@ -411,7 +411,7 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "retry a batch after one of its tables was recreated",
-    file: `${router}/stages.ts`,
+    file: `${router}/stages/stages.ts`,
     from: "attempt: identity.attempt + attemptsPerPlan",
     to: "attempt: identity.attempt",
   },

@@ -11,7 +11,7 @@ import type { PipelineDeps } from "./pipeline-deps.ts";
 import { createRequestState, type RequestState } from "./record/request-state.ts";
 import { nameReplicas } from "./replica-header.ts";
 import { dropIfLost } from "./response-faults.ts";
-import { runStages } from "./stages.ts";
+import { runStages } from "./stages/stages.ts";
 
 export function createPipeline(deps: PipelineDeps): (request: RouterRequest) => Promise<HttpResponse> {
   return async (request) => {

@@ -1,7 +1,7 @@
 // Tracks the partitions that cannot serve, and the commands that wait for them (decision 37). An outage begins with a
 // failed attempt, and ends with any success. Meanwhile only a few commands make attempts, and the others are parked
 // until one of those succeeds. So the load that an outage causes does not depend on the number of its requests.
-import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
+import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { RetryCauses } from "./retry-causes.ts";
 
 export interface OutageMember {
@@ -33,7 +33,7 @@ export class Outages {
   readonly #clock: Clock;
   readonly #outageByKey = new Map<number, Outage>();
   #retryingCost = 0;
-  #sweepTimer: Timer | undefined;
+  #isSweepDue = false;
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -70,7 +70,7 @@ export class Outages {
       return true;
     }
     outage.parked.add(member);
-    this.#sweepTimer ??= this.#clock.after(sweepPeriodMs, () => this.#sweep());
+    this.#scheduleSweep();
     return false;
   }
 
@@ -96,11 +96,16 @@ export class Outages {
     this.#retryingCost += member.cost;
   }
 
+  #scheduleSweep(): void {
+    if (!this.#isSweepDue) this.#clock.after(sweepPeriodMs, () => this.#sweep());
+    this.#isSweepDue = true;
+  }
+
   #sweep(): void {
-    this.#sweepTimer = undefined;
+    this.#isSweepDue = false;
     for (const outage of this.#outageByKey.values()) {
       if (outage.parked.size === 0) continue;
-      this.#sweepTimer ??= this.#clock.after(sweepPeriodMs, () => this.#sweep());
+      this.#scheduleSweep();
       // The newest command has the most time left for its attempts.
       for (const member of [...outage.parked].reverse()) {
         if (!outage.parked.has(member)) continue;

@@ -1,6 +1,6 @@
 // Generates a run of the scenario `overload`: a peak of load on several tables exceeds the nodes' capacity, and in most
 // runs a fault begins and ends during it.
-import type { Fault, FaultSpec } from "@azimuth/faults/fault.ts";
+import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import { lastingOptions, randomPlan } from "../lasting/lasting-options.ts";
 
@@ -13,7 +13,7 @@ export type PeakFault =
   /** A fault of the scenario `lasting`, which leaves every quorum. */
   | { readonly scope: "node" | "link" | "zone"; readonly fault: FaultSpec; readonly zone: number }
   /** A fault of two replicas of the first table, or of all nodes. */
-  | { readonly scope: "quorum" | "cluster"; readonly fault: Fault };
+  | { readonly scope: "quorum" | "cluster"; readonly fault: (typeof outages)[number] };
 
 export interface PeakPlan {
   /** The time that a node needs for each request to a partition. */
@@ -27,10 +27,10 @@ export interface PeakPlan {
   readonly failure: PeakFault;
 }
 
-const outages: readonly Fault[] = [
+const outages = [
   { kind: "kill" }, { kind: "kill", silent: true }, { kind: "pause" }, { kind: "cut" },
   { kind: "slow-disk", ms: 3_600_000 },
-];
+] as const;
 
 /** Returns the options that differ from those of a run without faults. As in `lasting`, the limits are production's. */
 export function overloadOptions(random: Random) {

@@ -42,7 +42,7 @@ export function peakRequest(map: ClusterMap, kind: PeakPlan["request"], TableNam
 /** Returns 0 for a table that does not exist yet. */
 function partitionOf({ tables, partitions }: ClusterMap, table: string, value: string): number {
   const id = tables.find(({ name }) => name === table)?.tableId;
-  const { token } = positionOf({ partition: { type: "S", value } });
+  const { token } = positionOf({ partition: { type: "S", value }, sort: undefined });
   return partitions.find(({ tableId, firstToken, lastToken }) =>
     tableId === id && firstToken <= token && token <= lastToken)?.partition ?? 0;
 }

@@ -84,15 +84,17 @@ export async function offerPeak(deps: PeakDeps, plan: PeakPlan): Promise<void> {
 function scheduleFault({ world, operator, faults }: PeakDeps, failure: PeakFault, table: string): ReadonlySet<number> {
   if (failure.scope === "none") return new Set();
   const map = operator.map();
-  const fault = { ...failure.fault, forMs: faulty.until - faulty.from };
+  const forMs = faulty.until - faulty.from;
   if ("zone" in failure) {
-    world.time.after(faulty.from, () => faults.inject(fault));
+    world.time.after(faulty.from, () => faults.inject({ ...failure.fault, forMs }));
     return new Set();
   }
   const { tableId } = map.tables.find(({ name }) => name === table)!;
   const processes = failure.scope === "cluster" ? [...world.nodes.keys()]
     : nodesOf(map, map.partitions.find((each) => each.tableId === tableId)!.voters).slice(0, 2);
-  world.time.after(faulty.from, () => faults.injectInto({ processes }, fault));
+  for (const target of processes) {
+    world.time.after(faulty.from, () => faults.inject({ ...failure.fault, target, forMs }));
+  }
   const isLost = (voters: readonly number[]): boolean =>
     2 * nodesOf(map, voters).filter((node) => processes.includes(node)).length > voters.length;
   return new Set(map.partitions.filter(({ voters }) => isLost(voters)).map(({ partition }) => partition));
@@ -134,7 +136,9 @@ async function send(world: World, offered: Offered): Promise<Call> {
       return world.now() - sentAt > clientTimeoutMs;
     },
   };
-  const { status, body } = await world.request(router, operation, input, {}, undefined, client);
+  // A router sends no response to a request that it has dropped.
+  const { status, body } = await world.request(router, operation, input, {}, undefined, client)
+    .catch(() => ({ status: 0, body: "" }));
   const isServed = status === 200 ? !body.includes("PutRequest") : body.includes("TransactionConflict");
   const servedAt = isServed && !client.isGone ? world.now() : undefined;
   return { ...offered, sentAt, servedAt, error: status >= 500 ? body : undefined };

@@ -6,12 +6,12 @@ import type { RespondingReplica, DispatchContext, DispatchResult } from "@azimut
 import { requestClock } from "@azimuth/cluster/delivery/load-permit.ts";
 import type { StreamRecordsOutcome } from "@azimuth/operations/operation.ts";
 import type { BatchPlan, PartResult, Plan, RangeReadPlan, StreamReadPlan } from "@azimuth/operations/plan.ts";
-import { pacedBytesMax, withPacing } from "./load-shedding/paced-dispatcher.ts";
-import type { PipelineDeps } from "./pipeline-deps.ts";
-import type { RequestState } from "./record/request-state.ts";
-import { executeControl } from "./table-requests.ts";
-import { executeTransactGet, executeTransactWrite } from "./transactions.ts";
-import { executeSearch } from "./vector-search.ts";
+import { pacedBytesMax, withPacing } from "../load-shedding/paced-dispatcher.ts";
+import type { PipelineDeps } from "../pipeline-deps.ts";
+import type { RequestState } from "../record/request-state.ts";
+import { executeControl } from "../table-requests.ts";
+import { executeTransactGet, executeTransactWrite } from "../transactions.ts";
+import { executeSearch } from "../vector-search.ts";
 
 /** The context of a request in flight. */
 interface RequestContext extends DispatchContext {

@@ -17,15 +17,15 @@ import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { Plan } from "@azimuth/operations/plan.ts";
 import { rejectStrongTables } from "@azimuth/operations/replication/strong-errors.ts";
-import { admitRequest } from "./admission.ts";
+import { admitRequest } from "../admission.ts";
 import { executePlan } from "./execute-plan.ts";
-import { parseRequest } from "./lenient-tables.ts";
-import { largeBytesMin } from "./load-shedding/load-shedder.ts";
-import type { RequestPermit } from "./load-shedding/request-permit.ts";
-import type { PipelineDeps } from "./pipeline-deps.ts";
-import type { RequestState } from "./record/request-state.ts";
-import { attemptsPerClientAttempt, hasClientToken, requestIdentity } from "./request-token.ts";
-import { needsCurrentMap } from "./table-requests.ts";
+import { parseRequest } from "../lenient-tables.ts";
+import { largeBytesMin } from "../load-shedding/load-shedder.ts";
+import type { RequestPermit } from "../load-shedding/request-permit.ts";
+import type { PipelineDeps } from "../pipeline-deps.ts";
+import type { RequestState } from "../record/request-state.ts";
+import { attemptsPerClientAttempt, hasClientToken, requestIdentity } from "../request-token.ts";
+import { needsCurrentMap } from "../table-requests.ts";
 
 /** The operations subject to load shedding. Table operations are rare, and go to the control plane instead. */
 const itemOperations: ReadonlySet<string> = new Set([

@@ -13,6 +13,7 @@ import {
   bytesOfBody, Exchange, firstHalfOf, type ExchangeConnection, type OnClosed, type RawResponse, type ReceivedRequest,
 } from "./exchange.ts";
 import { beginsHttp2, Http2Connection } from "./http2-connection.ts";
+import type { InFlightRequests } from "./in-flight-requests.ts";
 import type { Malformed, RequestHead } from "./request-head.ts";
 import { RequestParser, type RequestEvents } from "./request-parser.ts";
 
@@ -28,7 +29,7 @@ export interface ConnectionOwner {
   readonly date: string;
   /** The final header lines of a response, including the empty line: for keep-alive, and for closing. */
   readonly lastLines: { readonly keeping: string; readonly closing: string };
-  requestsInFlight: number;
+  readonly inFlight: InFlightRequests;
   /** Called when an exchange has received its complete request. */
   receive(exchange: ReceivedRequest): void;
   /** Returns the limit of a request whose body exceeds `limits.bodyBytesMax`, if it has a higher one. */
@@ -61,6 +62,8 @@ export class Connection implements ExchangeConnection, RequestEvents {
   /** The exchange whose request is being received. */
   #arriving: Exchange | undefined;
   #inFlight = 0;
+  /** The period of the latest request. The owner counts all requests of a pipeline in it. */
+  #period = 0;
   #hasServed = false;
   /** The connection that took over, if the client speaks HTTP/2. */
   #http2: Http2Connection | undefined;
@@ -217,8 +220,8 @@ export class Connection implements ExchangeConnection, RequestEvents {
     if (!this.#hasServed) readDirectly(this.#socket, (chunk) => this.#onData(Buffer.from(chunk)));
     const exchange = new Exchange(this, head, !this.#hasServed);
     this.#hasServed = true;
-    this.#inFlight++;
-    this.#owner.requestsInFlight++;
+    if (this.#inFlight > 0) this.#owner.inFlight.remove(this.#period, this.#inFlight);
+    this.#period = this.#owner.inFlight.add(++this.#inFlight);
     this.#exchanges.push(exchange);
     this.#arriving = exchange;
     const expected = head.headers["expect"];
@@ -335,7 +338,7 @@ export class Connection implements ExchangeConnection, RequestEvents {
 
   #reduceInFlight(count: number): void {
     this.#inFlight -= count;
-    this.#owner.requestsInFlight -= count;
+    this.#owner.inFlight.remove(this.#period, count);
   }
 
   /** Closes after the last response. Requests that were pipelined behind it get none. */

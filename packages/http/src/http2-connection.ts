@@ -4,13 +4,14 @@ import { createServer, type IncomingHttpHeaders, type ServerHttp2Session, type S
 import type { Socket } from "node:net";
 import type { HttpLimits } from "./http-limits.ts";
 import { bytesOfBody, firstHalfOf, type OnClosed, type RawResponse, type ReceivedRequest } from "./exchange.ts";
+import type { InFlightRequests } from "./in-flight-requests.ts";
 
 /** The part of the server that an HTTP/2 connection uses; see ConnectionOwner. */
 export interface Http2Owner {
   readonly limits: HttpLimits;
   readonly now: number;
   readonly date: string;
-  requestsInFlight: number;
+  readonly inFlight: InFlightRequests;
   receive(exchange: ReceivedRequest): void;
   rejectOversized(exchange: ReceivedRequest): void;
 }
@@ -88,7 +89,7 @@ export class Http2Connection {
     const exchange = new Http2Exchange(owner, stream, headers, this.#socket, !this.#hasServed);
     this.#open.add(exchange);
     this.#hasServed = true;
-    owner.requestsInFlight++;
+    const period = owner.inFlight.add();
     this.#arriving.set(exchange, owner.now);
     this.#activeAt = owner.now;
     stream.on("error", () => {});
@@ -109,7 +110,7 @@ export class Http2Connection {
       this.#activeAt = owner.now;
       this.#open.delete(exchange);
       exchange.onClosed?.(true);
-      owner.requestsInFlight--;
+      owner.inFlight.remove(period);
     });
   }
 }

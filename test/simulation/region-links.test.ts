@@ -73,7 +73,7 @@ test("a request that names its router reaches only that one, unless their zones 
   const regions = await ThreeRegions.start("named", { routers: 3 });
   for (const [name, { life }] of regions.region(east).routers) life!.regionLinks!.serve("name", async () => Buffer.from(name));
   const ask = (from: string, router: string): Promise<string> =>
-    regions.run(linksOf(regions, from).request(east, "name", Uint8Array.of(), timeoutMs, router).then(String, () => "failed"));
+    regions.run(linksOf(regions, from).request(east, "name", Uint8Array.of(), timeoutMs, { router }).then(String, () => "failed"));
   regions.inject({ kind: "kill", target: "router-3" });
   assert.deepEqual([await ask(west, "router-2"), await ask(east, "router-2")], ["router-2", "router-2"]);
   assert.equal(await ask(west, "router-3"), "failed");

@@ -7,15 +7,15 @@ import { assert } from "@azimuth/foundation/assert.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import { faultDelayMs } from "./link-faults.ts";
-import { regionBodyBytesMax, RegionLinkError, type RegionHandler, type RegionLinks } from "./region-links.ts";
+import {
+  regionBodyBytesMax, RegionLinkError, type RegionHandler, type RegionLinks, type Route,
+} from "./region-links.ts";
 import { defaultRoundTrips, type RoundTrips } from "./round-trips.ts";
 
-export interface WireRequest {
+export interface WireRequest extends Route {
   readonly from: string;
   readonly service: string;
   readonly body: Uint8Array;
-  /** The only router that may get the request, by its name inside its region. That region may be the sender's. */
-  readonly router?: string | undefined;
 }
 
 export type WireResponse =
@@ -64,14 +64,14 @@ export class DelayedLinks implements RegionLinks {
     this.#handlerByService.set(service, handler);
   }
 
-  request(region: string, service: string, body: Uint8Array, timeoutMs: number, router?: string): Promise<Uint8Array> {
+  request(region: string, service: string, body: Uint8Array, timeoutMs: number, route?: Route): Promise<Uint8Array> {
     return new Promise((resolve, reject) => {
       const fail = (message: string): void => reject(new RegionLinkError(`${service} in ${region}: ${message}`));
-      const isLinked = this.regions.includes(region) && (region !== this.local || router !== undefined);
+      const isLinked = this.regions.includes(region) && (region !== this.local || route?.router !== undefined);
       if (!isLinked) return fail("there is no link to this region");
       if (body.length > regionBodyBytesMax) return fail(`the request exceeds ${regionBodyBytesMax} bytes`);
       const timeout = this.#deps.clock.after(timeoutMs, () => fail(`no response within ${timeoutMs} ms`));
-      this.#exchange(region, { from: this.local, service, body, router }, timeoutMs).then((response) => {
+      this.#exchange(region, { from: this.local, service, body, ...route }, timeoutMs).then((response) => {
         if (response.kind === "dropped") return;
         timeout.cancel();
         if (response.kind === "failed") fail(response.message);

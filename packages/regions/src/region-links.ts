@@ -11,12 +11,18 @@ export interface RegionLinks {
   readonly regions: readonly string[];
   /**
    * Sends a request to any live router of another region. Rejects with a `RegionLinkError` on a timeout or a failure;
-   * the request may have been handled all the same. With `router`, only the router of that name gets the request, and
-   * the region may be the local one.
+   * the request may have been handled all the same.
    */
-  request(region: string, service: string, body: Uint8Array, timeoutMs: number, router?: string): Promise<Uint8Array>;
+  request(region: string, service: string, body: Uint8Array, timeoutMs: number, route?: Route): Promise<Uint8Array>;
   /** Registers the one handler of a service. */
   serve(service: string, handler: RegionHandler): void;
+}
+
+export interface Route {
+  /** The only router that may get the request, by its name inside its region. That region may be the sender's. */
+  readonly router?: string | undefined;
+  /** The name of a separate connection pool, for requests that may wait for one table. It is not transmitted. */
+  readonly pool?: string | undefined;
 }
 
 /** An expected failure of a request to another region. */

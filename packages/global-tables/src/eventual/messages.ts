@@ -56,7 +56,7 @@ interface Services {
 export async function askRegion<Name extends keyof Services>(
   links: RegionLinks, region: string, service: Name, request: Services[Name]["request"], timeoutMs: number,
 ): Promise<Services[Name]["response"]> {
-  return decodeBody(await links.request(region, service, encodeBody(request), timeoutMs));
+  return decodeBody(await links.request(region, service, encodeBody(request), timeoutMs, { pool: request.globalId }));
 }
 
 export function serveRegions<Name extends keyof Services>(

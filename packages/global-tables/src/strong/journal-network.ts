@@ -82,7 +82,9 @@ export class JournalNetwork {
     region: string, call: JournalRequest["call"], timeoutMs: number, router: string | undefined,
   ): Promise<Response> {
     const body = encodeBody({ id: this.#members.id, call } satisfies JournalRequest);
-    return decodeBody<Response>(await this.#deps.regionLinks.request(region, journalService, body, timeoutMs, router));
+    // Forwarded work holds its connection until its deadline if the table cannot serve.
+    const route = { router, pool: "timeoutMs" in call ? this.#members.id : undefined };
+    return decodeBody<Response>(await this.#deps.regionLinks.request(region, journalService, body, timeoutMs, route));
   }
 
   #pathTo(region: string) {

@@ -2,7 +2,7 @@
 // over connections that are kept open, with the cluster's mutual TLS. packages/regions adds the delays and the faults.
 //   POST /region-link?from=REGION&service=NAME    the body → 200 with the response, 204 if a fault dropped it, 422 if
 //                                                 the handler failed, or 503 if the router is not ready
-import type { ClientRequest } from "node:http";
+import type { ClientRequest, RequestOptions } from "node:http";
 import type { ActiveFaults } from "@azimuth/faults/active-faults.ts";
 import type { AdminRequest, AdminResponse } from "@azimuth/foundation/admin-server.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
@@ -30,6 +30,7 @@ export interface RealLinksDeps {
 const path = "/region-link";
 /** Closes an idle connection before the admin server does. */
 const idleMs = 4_000;
+/** The limit of each pool. */
 const connectionsPerRouterMax = 256;
 
 export function createRealRegionLinks(deps: RealLinksDeps, settings: RegionSettings): DelayedLinks {
@@ -55,9 +56,18 @@ export function regionLinkRoutes(links: DelayedLinks, isReady: () => boolean) {
 /** The result of one exchange. After "declined" the request has not been handled, so another router can be asked. */
 type Attempt = WireResponse | { readonly kind: "declined" | "broken"; readonly message: string };
 
+type PooledOptions = RequestOptions & Pick<WireRequest, "pool">;
+
+/** An agent limits and reuses connections by this name, and forgets a name that has none. */
+class PooledAgent extends Agent {
+  override getName(options?: PooledOptions): string {
+    return `${super.getName(options)}:${options?.pool ?? ""}`;
+  }
+}
+
 class HttpWire implements RegionWire {
   readonly #deps: RealLinksDeps;
-  readonly #agent = new Agent({ keepAlive: true, timeout: idleMs, maxSockets: connectionsPerRouterMax });
+  readonly #agent = new PooledAgent({ keepAlive: true, timeout: idleMs, maxSockets: connectionsPerRouterMax });
   /** The routers of each region. One that has failed moves to the end. */
   readonly #routersByRegion: Map<string, readonly Member[]>;
 
@@ -85,10 +95,11 @@ class HttpWire implements RegionWire {
     return { kind: "failed", message };
   }
 
-  #exchange(router: Member, { from, service, body }: WireRequest, timeoutMs: number): Promise<Attempt> {
+  #exchange(router: Member, { from, service, body, pool }: WireRequest, timeoutMs: number): Promise<Attempt> {
     return new Promise((resolve) => {
       const url = `http://${router.http}${path}?${new URLSearchParams({ from, service })}`;
-      const outgoing: ClientRequest = httpRequest(url, { method: "POST", agent: this.#agent });
+      const options: PooledOptions = { method: "POST", agent: this.#agent, pool };
+      const outgoing: ClientRequest = httpRequest(url, options);
       const timeout = this.#deps.clock.after(timeoutMs, () => outgoing.destroy(new Error("no response in time")));
       const finish = (attempt: Attempt): void => {
         timeout.cancel();

@@ -51,3 +51,7 @@ export const envelopeBytesMax = 4 << 20;
 export const applyBatchMax = 128;
 /** The writes that one region's voter has in progress or queued, over all items of a table. */
 export const writesInProgressMax = 10_000;
+/** The writes and read barriers of one router's clients that wait for one table's journal. */
+export const waitingBytesMax = 128 << 20;
+/** What each of them counts besides its command, which also limits their number. */
+export const waitingOverheadBytes = 8 << 10;

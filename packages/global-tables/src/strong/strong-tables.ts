@@ -18,7 +18,9 @@ import { Journal } from "./journal.ts";
 import { journalMembersOf } from "./journal-members.ts";
 import { journalService, type JournalRequest, type Work, type WorkResult } from "./journal-messages.ts";
 import { JournalStore, journalsTableName } from "./journal-store.ts";
-import { backgroundTimeoutMs, checkMs, remoteWaitMs, retryMs } from "./limits.ts";
+import {
+  backgroundTimeoutMs, checkMs, remoteWaitMs, retryMs, waitingBytesMax, waitingOverheadBytes,
+} from "./limits.ts";
 import { ReplicaTable } from "./replica-table.ts";
 
 /** The result of work for a table that is not strongly consistent, or no longer. */
@@ -31,6 +33,8 @@ export class StrongTables implements Lifecycle, StrongProgress {
   readonly #journalById = new Map<string, Journal>();
   /** The ids of the journals whose tables have left the map, until their records are deleted. */
   readonly #ended = new Set<string>();
+  /** The load shedder cannot end a wait for a journal, so these waits have their own limit. */
+  readonly #waitingBytesByTable = new Map<number, number>();
   #timer: Timer | undefined;
   #unsubscribe: (() => void) | undefined;
 
@@ -91,6 +95,12 @@ export class StrongTables implements Lifecycle, StrongProgress {
   }
 
   async #forClient(tableId: number, work: Work, context: DispatchContext): Promise<DispatchResult | typeof ordinary> {
+    const bytes = waitingOverheadBytes + (work.kind === "write" ? encodeBody(work.write.command).length : 0);
+    if ((this.#waitingBytesByTable.get(tableId) ?? 0) + bytes > waitingBytesMax) {
+      const reason = `${waitingBytesMax >> 20} MB of requests to the table are waiting in this router`;
+      return { kind: "unavailable", reason, cause: "overload" };
+    }
+    this.#addWaiting(tableId, bytes);
     const span = context.span?.child("journal", { operation: work.kind });
     const longWait = this.#deps.clock.after(remoteWaitMs, () => context.permit?.suspend());
     const deadline = context.deadline + (context.permit?.requeuedMs ?? 0);
@@ -112,7 +122,14 @@ export class StrongTables implements Lifecycle, StrongProgress {
       return { kind: "ok", outcome: { refused: { type, message } }, answeredBy: undefined, lastToken: undefined };
     } finally {
       longWait.cancel();
+      this.#addWaiting(tableId, -bytes);
     }
+  }
+
+  #addWaiting(tableId: number, bytes: number): void {
+    const total = (this.#waitingBytesByTable.get(tableId) ?? 0) + bytes;
+    if (total === 0) this.#waitingBytesByTable.delete(tableId);
+    else this.#waitingBytesByTable.set(tableId, total);
   }
 
   /** Repeats work that has had no effect, until the deadline. */

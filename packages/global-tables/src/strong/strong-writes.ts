@@ -75,7 +75,8 @@ export class StrongWrites {
 
   async #enqueue(write: ClientWrite, deadline: number): Promise<WorkResult> {
     if (this.#writesInProgress >= writesInProgressMax) {
-      return { kind: "unavailable", reason: `${writesInProgressMax} writes to the table are waiting in this region` };
+      const reason = `${writesInProgressMax} writes to the table are waiting in this region`;
+      return { kind: "unavailable", reason, cause: "overload" };
     }
     const key = toHex(write.command.position.key);
     const run = (): Promise<WorkResult> => this.#write(write, deadline).catch(unavailable);

@@ -124,9 +124,8 @@ export const harmlessMutations: readonly HarmlessMutation[] = [
   },
   {
     file: "packages/partition/src/transactions/transaction-recovery.ts",
-    from: "if (age < (isOver ? rememberedForMs : settleAgeMs) || settling.size >= asksMax || settling.has(run)) "
-      + "return;",
-    to: "if (age <= (isOver ? rememberedForMs : settleAgeMs) || settling.size >= asksMax || settling.has(run)) return;",
+    from: "if (age >= (isOver(record) ? rememberedForMs : settleAgeMs)) yield { id, record };",
+    to: "if (age > (isOver(record) ? rememberedForMs : settleAgeMs)) yield { id, record };",
     reason: "A difference of one millisecond in a transaction's age limit is not observable.",
   },
   {

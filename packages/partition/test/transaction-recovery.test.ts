@@ -1,6 +1,7 @@
 // Tests how locks of dead coordinators are released, with a ledger that is partly unreachable.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { setImmediate } from "node:timers/promises";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import type { WriteCommand } from "@azimuth/operations/operation.ts";
@@ -121,4 +122,58 @@ test("the ledger's own leader settles what was left, and forgets after ten minut
     "TransactionCommit committed, old", "finish committed, old", "forget aborted, old", "forget done, old",
     "settle pending, old",
   ]);
+});
+
+test("one sweep reaches every record, a few at a time, although many wait for an unavailable table", async () => {
+  const ledger = 99;
+  let now = 0;
+  const clock = { now: () => now, wallNow: () => now, defer: (callback: () => void) => queueMicrotask(callback) } as unknown as Clock;
+  const engine = createMemoryEngine({ clock });
+  const writes = Array.from({ length: 1000 }, (_, number) => Buffer.from(String(number)))
+    .map((id) => ({ id, key: Buffer.concat([tablePrefix(ledger), ledgerPosition(id).key]) }))
+    .sort((one, other) => one.key.compare(other.key))
+    .map(({ id, key }, place) => {
+      // The long owner spreads the records over several chunks.
+      const record: LedgerRecord = {
+        run: String(place), state: place < 150 ? "committed" : "done", payloadHash: "", owner: "o".repeat(1000), since: 0,
+        answers: [], participants: [{ tableId, position: { token: firstToken, key: id } }],
+      };
+      return { kind: "put", key, value: encodeLedgerRecord(id, record) } as const;
+    });
+  await new Promise<void>((done) => engine.write(writes, done));
+  const partition = { readyTerm: 1, locks: new LockTable(clock), descriptor: { tableId: ledger, firstToken, lastToken } };
+  const visited: number[] = [];
+  const unanswered: (() => void)[] = [];
+  const openIterators = new Set<object>();
+  const recovery = createTransactionRecovery({
+    clock, random: createSeededRandom(1), wasDeleted: () => false, ledger: () => ledger,
+    partitions: () => [partition as unknown as Partition],
+    engine: {
+      get: () => {},
+      iterate(options) {
+        const iterator = engine.iterate(options);
+        openIterators.add(iterator);
+        return { next: iterator.next.bind(iterator), close: () => void (openIterators.delete(iterator) && iterator.close()) };
+      },
+    },
+    deliver: (command) => new Promise((done) => {
+      visited.push(Number(command["run"]));
+      unanswered.push(() => done(command.tableId === ledger ? { kind: "ok", outcome: {} } : { kind: "unavailable", reason: "" }));
+    }),
+  });
+  const round = async (): Promise<number> => {
+    now += 10 * 60_000;
+    recovery.poll();
+    for (const respond of unanswered.splice(0)) respond();
+    await setImmediate();
+    assert.equal(openIterators.size, 0);
+    return unanswered.length;
+  };
+  let peak = 0;
+  for (let count = 0; count < 33; count++) peak = Math.max(peak, await round());
+  assert.deepEqual(visited, [...writes.keys()]);
+  assert.equal(peak, 32);
+  assert.equal(await round(), 32, "the next sweep begins");
+  partition.readyTerm = 0;
+  assert.equal(await round(), 0, "a sweep ends with the leadership");
 });

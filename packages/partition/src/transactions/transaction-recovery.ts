@@ -10,7 +10,9 @@
 //
 // Strong reads that find a lock ask the ledger through it as well.
 import { buggify } from "@azimuth/foundation/buggify.ts";
+import { compareBytes } from "@azimuth/foundation/bytes.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
+import { successor } from "@azimuth/operations/queries/key-range.ts";
 import {
   decodeLedgerRecord, ledgerCommand, rememberedForMs, type LedgerResponse, type LedgerEvent, type LedgerRecord,
 } from "@azimuth/operations/transactions/transaction-ledger.ts";
@@ -38,8 +40,10 @@ const queryTimeoutMs = 3000;
 /** Ledger records that are in no final state for this long are resolved. */
 const settleAfterMs = 30_000;
 const recordSweepMs = 20_000;
-/** The limit on concurrent ledger queries. */
+/** The limit on concurrent ledger queries about locks. */
 const asksMax = 100;
+/** The records of one ledger partition that a sweep settles or deletes concurrently. */
+const sweepSlots = 32;
 
 export interface TransactionRecovery extends TransactionDeps {
   /** Runs one round of recovery. Call it about once a second. */
@@ -50,7 +54,7 @@ export function createTransactionRecovery(deps: RecoveryDeps): TransactionRecove
   const { clock } = deps;
   const resolving = new Set<HeldLock>();
   const queriedAt = new WeakMap<HeldLock, number>();
-  const settling = new Set<string>();
+  const sweeping = new Set<Partition>();
   let sweptAt = clock.now();
 
   function poll(): void {
@@ -62,7 +66,7 @@ export function createTransactionRecovery(deps: RecoveryDeps): TransactionRecove
     const settleAgeMs = isEarly ? 0 : settleAfterMs;
     for (const partition of deps.partitions()) {
       if (partition.readyTerm === 0 || partition.descriptor.tableId !== ledger) continue;
-      sweepLedger(partition, ledger, settleAgeMs);
+      if (!sweeping.has(partition)) void sweepLedger(partition, ledger, settleAgeMs);
     }
   }
 
@@ -115,32 +119,51 @@ export function createTransactionRecovery(deps: RecoveryDeps): TransactionRecove
     return result.kind === "ok" ? (result.outcome as unknown as LedgerResponse) : undefined;
   }
 
-  function sweepLedger(partition: Partition, ledger: number, settleAgeMs: number): void {
-    const { firstToken, lastToken } = partition.descriptor;
-    const range = { ...partitionRange(ledger, firstToken, lastToken), chunkBytes: rangeChunkBytes };
-    walkRange(deps.engine, range, (pairs) => {
-      for (const { value } of pairs) {
-        const { id, record } = decodeLedgerRecord(value);
-        sweepRecord(ledger, Uint8Array.from(id), record, settleAgeMs);
-      }
-    }, () => {});
+  /** Visits every record once. One whose table is unavailable occupies a slot only until its timeout. */
+  async function sweepLedger(partition: Partition, ledger: number, settleAgeMs: number): Promise<void> {
+    sweeping.add(partition);
+    const due = dueRecords(partition, settleAgeMs);
+    await Promise.all(Array.from({ length: sweepSlots }, async () => {
+      for await (const { id, record } of due) await sweepRecord(ledger, id, record);
+    }));
+    sweeping.delete(partition);
   }
 
-  function sweepRecord(ledger: number, id: Uint8Array, record: LedgerRecord, settleAgeMs: number): void {
+  /** Yields the records that need work, while the replica leads. No engine iterator stays open between chunks. */
+  async function* dueRecords(partition: Partition, settleAgeMs: number) {
+    let start: Uint8Array | undefined;
+    do {
+      const { values, next } = await readChunk(partition, start);
+      for (const value of values) {
+        if (partition.readyTerm === 0) return;
+        const { id, record } = decodeLedgerRecord(value);
+        const age = Math.abs(clock.wallNow() - record.since);
+        if (age >= (isOver(record) ? rememberedForMs : settleAgeMs)) yield { id, record };
+      }
+      start = next;
+    } while (start !== undefined);
+  }
+
+  function readChunk({ descriptor }: Partition, from: Uint8Array | undefined): Promise<Chunk> {
+    const range = partitionRange(descriptor.tableId, descriptor.firstToken, descriptor.lastToken);
+    const start = from ?? range.start;
+    let chunk: Chunk = { values: [], next: undefined };
+    // A split may have moved the end since the previous chunk.
+    if (compareBytes(start, range.end) >= 0) return Promise.resolve(chunk);
+    return new Promise((resolve) => {
+      walkRange(deps.engine, { ...range, start, chunkBytes: rangeChunkBytes }, (pairs) => {
+        chunk = { values: pairs.map(({ value }) => Buffer.from(value)), next: successor(pairs.at(-1)!.key) };
+        return "stop";
+      }, () => resolve(chunk));
+    });
+  }
+
+  function sweepRecord(ledger: number, id: Uint8Array, record: LedgerRecord): Promise<unknown> {
     const { run, state } = record;
-    const age = Math.abs(clock.wallNow() - record.since);
-    const isOver = state === "done" || state === "aborted";
-    if (age < (isOver ? rememberedForMs : settleAgeMs) || settling.size >= asksMax || settling.has(run)) return;
-    if (!isOver) probe("a sweep of the ledger settled a transaction");
-    settling.add(run);
-    const deadline = clock.now() + queryTimeoutMs;
-    const settle = async (): Promise<void> => {
-      if (isOver) await queryLedger({ id, ledger }, { event: "forget", run });
-      else if (state === "committed") await commitAll(deps, { id, ledger, deadline }, record);
-      else await queryLedger({ id, ledger }, { event: "settle", run, force: true });
-      settling.delete(run);
-    };
-    void settle();
+    if (isOver(record)) return queryLedger({ id, ledger }, { event: "forget", run });
+    probe("a sweep of the ledger settled a transaction");
+    if (state === "committed") return commitAll(deps, { id, ledger, deadline: clock.now() + queryTimeoutMs }, record);
+    return queryLedger({ id, ledger }, { event: "settle", run, force: true });
   }
 
   return {
@@ -157,4 +180,14 @@ export function createTransactionRecovery(deps: RecoveryDeps): TransactionRecove
       });
     },
   };
+}
+
+interface Chunk {
+  readonly values: readonly Uint8Array[];
+  /** The key at which the following chunk starts; undefined at the end of the partition. */
+  readonly next: Uint8Array | undefined;
+}
+
+function isOver({ state }: LedgerRecord): boolean {
+  return state === "done" || state === "aborted";
 }

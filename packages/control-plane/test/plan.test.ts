@@ -47,6 +47,8 @@ interface Situation {
   readonly hanging?: number;
   /** Whether replicas are balanced, with a second partition on the same nodes. */
   readonly rebalances?: boolean;
+  /** The voters and the learner of a further partition, whose last voter is being replaced. It has no leader. Nodes above 4 are dead. */
+  readonly moving?: { readonly voters: readonly number[]; readonly add: number };
 }
 
 function actionsIn(situation: Situation): readonly Action[] {
@@ -67,6 +69,10 @@ function actionsIn(situation: Situation): readonly Action[] {
     state.partitions.set(other, { ...record, ...underWay, partition: other });
   }
   if (situation.rebalances) state.partitions.set(2, { ...record, partition: 2 });
+  if (situation.moving) {
+    const { voters, add } = situation.moving;
+    state.partitions.set(3, { ...record, partition: 3, voters, learners: [add], replacing: { remove: voters.at(-1)!, add } });
+  }
   const options = { ...defaultAutoadminOptions, replicaImbalanceMin: situation.rebalances ? 2 : 0 };
   return plan(viewCluster(state, observe(situation, record), options, now));
 }
@@ -128,6 +134,12 @@ const situations: readonly (readonly [string, Situation, readonly object[]])[] =
   ["the leader should move, but sends a snapshot", { states: { 1: "draining" }, balances: true, progress: { state: "snapshot" } }, []],
   ["a node is empty, and the other of its zone was recently absent",
     { rebalances: true, health: { 3: { rank: healthRanks.unstable } } }, [start(3, 4, "balance")]],
+  ["a node is empty, and a moving group holds an election", { rebalances: true, moving: { voters: [1, 2, 3], add: fresh } }, []],
+  ["a node is empty, and a moving group has lost one voter", { rebalances: true, moving: { voters: [1, 5, 3], add: fresh } }, []],
+  ["a node is empty, and a moving group has lost its quorum",
+    { rebalances: true, moving: { voters: [5, 6, 3], add: fresh } }, [start(3, 4, "balance")]],
+  ["a node is empty, and a moving group has lost the quorum of its new voters",
+    { rebalances: true, moving: { voters: [1, 5, 3], add: 6 } }, [start(3, 4, "balance")]],
   ["a node is empty, but was recently absent", { rebalances: true, health: { 4: { rank: healthRanks.unstable } } }, []],
   ["a replica is missing", { record: { voters: [1, 2] } }, [start(0, 4, "too-few")]],
   ["a replica is missing, and a zone that has one has a spare, too",

@@ -43,9 +43,21 @@ export function planReplicas(view: ClusterView): readonly Action[] {
     if (isStart(action)) inProgress++;
     actions.push(action);
   }
-  const mayRebalance = view.options.ignoresLoad !== true && replaced.length === 0 && !actions.some(isStart);
+  const isMoving = replaced.some((record) => !hasLostQuorum(view, record));
+  const mayRebalance = view.options.ignoresLoad !== true && !isMoving && !actions.some(isStart);
   if (mayRebalance) actions.push(...planRebalance(view, ring));
   return actions;
+}
+
+/**
+ * Returns whether a group has no leader, and has lost the majority of its old or new voters. A mere election must not
+ * count: a moving replica is counted on both of its nodes, so a second move could overshoot.
+ */
+function hasLostQuorum(view: ClusterView, record: PartitionRecord): boolean {
+  if (view.group(record.partition).leader !== undefined) return false;
+  const isLost = (voter: number): boolean => view.isDead(nodeOfReplica(voter)) || isBroken(view, record, voter);
+  const newVoters = [...record.voters, ...record.learners].filter((voter) => voter !== record.replacing?.remove);
+  return [record.voters, newVoters].some((voters) => voters.filter(isLost).length * 2 >= voters.length);
 }
 
 function isStart(action: Action): boolean {

@@ -54,8 +54,9 @@ export class KinesisDelivery {
   /** The IDs of the consumers that this router runs. */
   readonly #served = new Set<string>();
   readonly #forgotten = new Set<string>();
+  /** The IDs of the consumers whose transition is being checked. No check waits for another. */
+  readonly #settling = new Set<string>();
   #timer: Timer | undefined;
-  #isSettling = false;
   #warnedAt = -Infinity;
 
   constructor(deps: KinesisDeliveryDeps) {
@@ -89,7 +90,7 @@ export class KinesisDelivery {
       worker.remove(id);
       this.#forget(id);
     }
-    if (unsettled.length > 0 && !this.#isSettling) void this.#settleAll(unsettled);
+    for (const [table, destination] of unsettled) void this.#maybeSettle(table, destination);
   }
 
   #serve(table: TableDefinition, destination: KinesisDestination): void {
@@ -134,20 +135,22 @@ export class KinesisDelivery {
     log.warn("changes are not delivered to Kinesis", { table: name, error });
   }
 
-  async #settleAll(unsettled: readonly (readonly [TableDefinition, KinesisDestination])[]): Promise<void> {
-    this.#isSettling = true;
-    for (const [table, destination] of unsettled) {
-      try {
-        const settled = await this.#settled(table, destination);
-        if (settled !== undefined) await this.#report(table, destination, settled);
-      } catch (error) {
-        if (error instanceof DynamoDbException) this.#warn(table, error);
-        else this.#deps.log.unexpected("kinesis", error, { table: table.name });
-      }
+  async #maybeSettle(table: TableDefinition, destination: KinesisDestination): Promise<void> {
+    const id = consumerId(table, destination);
+    if (this.#settling.has(id)) return;
+    this.#settling.add(id);
+    try {
+      const settled = await this.#settled(table, destination);
+      if (settled !== undefined) await this.#report(table, destination, settled);
+    } catch (error) {
+      if (error instanceof DynamoDbException) this.#warn(table, error);
+      else this.#deps.log.unexpected("kinesis", error, { table: table.name });
     }
-    this.#isSettling = false;
-    this.#timer?.cancel();
-    this.#timer = this.#deps.steadyClock.after(pollMs, () => this.#reconcile());
+    this.#settling.delete(id);
+    this.#timer ??= this.#deps.steadyClock.after(pollMs, () => {
+      this.#timer = undefined;
+      this.#reconcile();
+    });
   }
 
   /** Returns the destination's next status; undefined if its transition is not complete. */

@@ -14,7 +14,7 @@ const read = { kind: "point-read", operation: "GetItem", tableId: 1, position, c
 const scan = { kind: "range-read", operation: "Scan", tableId: 1, start: new Uint8Array(0), consistent: false } as never;
 
 const permitOf = (expectedBytes: number) =>
-  ({ expectedBytes, requeuedMs: 0, acquire: () => true, release() {}, setWaiting() {}, suspend() {}, onServed() {} });
+  ({ expectedBytes, requeuedMs: 0, hasWaited: false, acquire: () => true, release() {}, setWaiting() {}, suspend() {}, onServed() {} });
 
 /** The nodes respond after these delays. */
 function setUp(delaysMs: readonly number[], status: string | readonly string[] = "ok") {

@@ -1,6 +1,6 @@
 // The dependencies of the router's pipeline. request-router.ts supplies the real ones, and tests supply their own.
 import type { RemoteRestores } from "@azimuth/aws-services/restores/remote-restores.ts";
-import type { Dispatcher } from "@azimuth/cluster/delivery/dispatch.ts";
+import type { BatchDispatcher, Dispatcher } from "@azimuth/cluster/delivery/dispatch.ts";
 import type { PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
 import type { SyncMap } from "@azimuth/cluster/map/map-sync.ts";
 import type { ControlClient } from "@azimuth/cluster/control/control-client.ts";
@@ -37,6 +37,8 @@ export interface PipelineDeps {
   /** Absent: this router's copy of the cluster map is used without refreshing it. */
   readonly syncMap?: SyncMap;
   readonly dispatcher: Dispatcher;
+  /** Absent: a transaction begins whatever the state of its partitions. */
+  readonly isFailing?: BatchDispatcher["isFailing"];
   /** Returns the partitions of a table or global index in token (key hash) order, by this router's cluster map. */
   partitionsOf(tableId: number): readonly PartitionRecord[];
   readonly controlClient: ControlClient;

@@ -3,13 +3,15 @@
 // to it.
 import type { DispatchContext, Dispatcher, DispatchResult } from "@azimuth/cluster/delivery/dispatch.ts";
 import type { Span } from "@azimuth/foundation/tracing/tracer.ts";
+import { probeRun } from "@azimuth/partition/transactions/transaction-coordinator.ts";
 
 type Done = (result: DispatchResult) => void;
 
 export function withSpans(dispatcher: Dispatcher): Dispatcher {
   return {
     write(command, context, done) {
-      const event = command.operation === "Ledger" ? String(command["event"]) : undefined;
+      const event = command.operation === "Ledger" ? String(command["event"])
+        : command["run"] === probeRun ? probeRun : undefined;
       const span = context.span?.child("write", { operation: command.operation, event, hash: command.position.token });
       if (span === undefined) dispatcher.write(command, context, done);
       else dispatcher.write(command, within(span, context), endingSpan(span, done));

@@ -44,7 +44,8 @@ export async function executeTransactWrite(
     promised<DispatchResult>((done) =>
       deps.dispatcher.write(command, { ...context, deadline: until, requestToken: noToken, firstAttempt: 0 }, done));
   const wasDeleted = (tableId: number): boolean => deps.catalog.wasDeleted(tableId);
-  const result = await runTransaction({ clock, random, deliver, wasDeleted }, {
+  const isAbandoned = (): boolean => context.permit?.hasWaited === true && context.client?.isGone === true;
+  const result = await runTransaction({ clock, random, deliver, wasDeleted, isAbandoned, isFailing: deps.isFailing }, {
     id: idOf(deps, plan, context), payloadHash: plan.payloadHash, parts: plan.parts, ledger, deadline,
     attempt: { call: toHex(context.requestToken), number: context.firstAttempt },
   });

@@ -29,7 +29,7 @@ import type { ReportedSplit } from "../map/halves.ts";
 import { addressOf, partitionAt, type Address, type Command } from "./address.ts";
 import { AttemptGate, type GatedCommand } from "./attempt-gate.ts";
 import type { LoadPermit, ShedCause } from "./load-permit.ts";
-import { Outages } from "./outages.ts";
+import { outageKey, Outages } from "./outages.ts";
 import { ReplicaChoice, type ReplicaChoiceDeps } from "./replica-choice.ts";
 import { RetryBudget, tokensFor } from "./retry-budget.ts";
 import { RetryCauses } from "./retry-causes.ts";
@@ -117,6 +117,8 @@ export interface BatchDispatcher extends Dispatcher {
   batch(batch: Batch, deadline: number, done: (result: DispatchResult) => void): void;
   /** Returns where a command's first attempt would go now; undefined if the map has no partition for it. */
   destinationOf(command: Command, prefersLeader: boolean): Destination | undefined;
+  /** Returns whether the last write that this process sent to the command's partition has failed (outages.ts). */
+  isFailing(command: WriteCommand): boolean;
 }
 
 export interface Destination {
@@ -159,6 +161,10 @@ export function createDispatcher(deps: DispatchDeps): BatchDispatcher {
       const context = { trace: "", deadline, requestToken: noToken, firstAttempt: 0 };
       const payload = { method, body, address: { partition }, atLeader: true, command: undefined };
       new Delivery(sender, payload, context, done).attempt();
+    },
+    isFailing(command) {
+      const record = partitionAt(deps.follower, addressOf(command));
+      return record !== undefined && sender.outages.find(outageKey(record.partition, "write")) !== undefined;
     },
     destinationOf(command, prefersLeader) {
       const record = partitionAt(deps.follower, addressOf(command));
@@ -309,9 +315,9 @@ class Delivery implements GatedCommand {
     return this.#payload.method === "read" && this.#context.client?.isGone === true;
   }
 
-  /** Returns the key of the current attempt's outage. Writes, reads at the leader and other reads fail separately. */
   #outageKey(): number {
-    return 3 * this.#partition!.partition + (this.#payload.method === "write" ? 0 : this.#atLeader ? 1 : 2);
+    const kind = this.#payload.method === "write" ? "write" : this.#atLeader ? "read at leader" : "read";
+    return outageKey(this.#partition!.partition, kind);
   }
 
   #endOutage(): void {

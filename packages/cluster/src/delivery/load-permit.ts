@@ -8,6 +8,8 @@ export interface LoadPermit {
   readonly expectedBytes: number;
   /** The time that the request has spent in a queue again so far. Its deadlines move by that much. */
   readonly requeuedMs: number;
+  /** Whether one of its commands has had to wait for a partition. */
+  readonly hasWaited: boolean;
   /** Returns true if the command may load a node now, until `release`. Otherwise it is resumed or shed later. */
   acquire(command: WaitingCommand): boolean;
   release(): void;

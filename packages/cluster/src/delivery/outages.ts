@@ -17,14 +17,18 @@ export interface Outage {
   readonly parked: Set<OutageMember>;
   /** The causes of the latest failure, which the parked commands report as theirs. */
   causes: RetryCauses;
+  readonly since: number;
   /** When a command last joined those that retry. */
   joinedAt: number;
 }
 
 /** The total cost of the commands that retry. Each outage may have one beyond that. */
 const retryingCostMax = 8;
-/** Another command is tried this often, because the attempts may hang, or fail for a reason of their own. */
-const trialPeriodMs = 250;
+/**
+ * Another command is tried whenever the outage has doubled its age, within these limits. The attempts of the others may
+ * hang, or fail for a reason of their own.
+ */
+const trialPeriodMs = { min: 250, max: 2000 };
 const sweepPeriodMs = 25;
 /** An outage is remembered without commands, so that the next request holds no permit either. */
 const outagesMax = 10_000;
@@ -45,7 +49,8 @@ export class Outages {
 
   /** Notes a failed attempt. */
   begin(key: number, causes: RetryCauses): Outage {
-    const outage = this.find(key) ?? { retrying: new Set(), parked: new Set(), causes, joinedAt: this.#clock.now() };
+    const since = this.#clock.now();
+    const outage = this.find(key) ?? { retrying: new Set(), parked: new Set(), causes, since, joinedAt: since };
     outage.causes = causes;
     this.#outageByKey.set(key, outage);
     if (this.#outageByKey.size > outagesMax) this.end(this.#outageByKey.keys().next().value!);
@@ -84,9 +89,10 @@ export class Outages {
     parked.delete(member);
   }
 
-  #hasRoom({ retrying, joinedAt }: Outage, { cost }: OutageMember): boolean {
+  #hasRoom({ retrying, since, joinedAt }: Outage, { cost }: OutageMember): boolean {
+    const periodMs = Math.min(trialPeriodMs.max, Math.max(cost * trialPeriodMs.min, joinedAt - since));
     return retrying.size === 0 || this.#retryingCost + cost <= retryingCostMax
-      || this.#clock.now() - joinedAt >= cost * trialPeriodMs;
+      || this.#clock.now() - joinedAt >= periodMs;
   }
 
   #letRetry(outage: Outage, member: OutageMember): void {
@@ -116,4 +122,11 @@ export class Outages {
       }
     }
   }
+}
+
+/** These fail separately: a partition without a quorum still serves eventually consistent reads. */
+const commandKinds = ["write", "read at leader", "read"] as const;
+
+export function outageKey(partition: number, kind: (typeof commandKinds)[number]): number {
+  return commandKinds.length * partition + commandKinds.indexOf(kind);
 }

@@ -39,6 +39,10 @@ export interface CoordinatorDeps {
   readonly deliver: Deliver;
   /** Returns true if the table is known to be deleted, not merely unknown here. */
   wasDeleted(tableId: number): boolean;
+  /** Returns true if the client has gone while the transaction waited for a partition. */
+  isAbandoned?(): boolean;
+  /** Returns true if the partition of an item is known not to accept writes. */
+  readonly isFailing?: ((part: WriteCommand) => boolean) | undefined;
 }
 
 export interface WriteTransaction {
@@ -58,7 +62,9 @@ export interface WriteTransaction {
 export type TransactionResult = TransactWriteResult | DeliveryFailure;
 
 const tookTooLong = "the transaction took too long and was ended";
+const abandoned = { kind: "unavailable", reason: "its client has gone", cause: "disconnected" } as const;
 const nameBytes = 16;
+export const probeRun = "probe";
 /** The share of the remaining time that prepares may take; the rest is for committing or aborting. */
 const prepareShare = 0.6;
 const finishWithinMs = 5000;
@@ -75,6 +81,10 @@ export async function runTransaction(
 ): Promise<TransactionResult> {
   const { payloadHash, parts, attempt } = transaction;
   const name = toHex(deps.random.bytes(nameBytes));
+  const failing = deps.isFailing && parts.find(deps.isFailing);
+  const failure = failing && await awaitPartition(deps, transaction, failing);
+  if (failure !== undefined) return failure;
+  if (deps.isAbandoned?.() === true) return abandoned;
   const participants = parts.map(({ tableId, position }) => ({ tableId, position }));
   const event = { event: "begin", run: name, owner: name, payloadHash, participants, attempt } as const;
   const begun = await beginOrJoin(deps, transaction, event);
@@ -82,6 +92,7 @@ export async function runTransaction(
     case "silent":
       return { kind: "unavailable", reason: begun.reason, ...(begun.cause && { cause: begun.cause }) };
     case "begun":
+      if (deps.isAbandoned?.() === true) return cancel(deps, { ...transaction, parts: [] }, begun.run, [abandoned]);
       return prepareAndCommit(deps, transaction, begun.run);
     case "committed":
       return complete(deps, transaction, begun.record, true);
@@ -93,6 +104,18 @@ export async function runTransaction(
     default:
       return { kind: "unavailable", reason: "the transaction was ended before it began" };
   }
+}
+
+/**
+ * Waits until a failed partition accepts a write, which is the abort of a run that never exists. A transaction that
+ * began now would only load the ledger, and lock its items in healthy tables.
+ */
+async function awaitPartition(
+  { clock, deliver }: CoordinatorDeps, transaction: WriteTransaction, item: ParticipantItem,
+): Promise<DeliveryFailure | undefined> {
+  const until = clock.now() + (transaction.deadline - clock.now()) * prepareShare;
+  const result = await deliver(itemCommand("TransactionAbort", transaction, probeRun, item), until);
+  return result.kind === "ok" || result.kind === "gone" ? undefined : { ...result, kind: "unavailable" };
 }
 
 /**

@@ -53,7 +53,7 @@ export class LimitedNodes implements NetworkCosts {
       this.#processorByNode.get(node)?.charge(-remainingMs);
       return 0;
     }
-    this.executions.push(begun);
+    this.executions.push({ ...begun, at: this.#world.now() });
     return remainingMs;
   }
 

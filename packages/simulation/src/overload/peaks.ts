@@ -33,8 +33,8 @@ interface Call extends Offered {
 const clientTimeoutMs = 2000;
 const servedShareMin = 0.8;
 /** These periods count from the start of the peak, which ends with the last. */
-const faulty = { from: 2000, until: 9000 };
-const masked = { from: faulty.from + 3000, until: faulty.until };
+const faulty = { from: 2000, until: 10_000 };
+const masked = { from: faulty.from + 4000, until: faulty.until };
 const recovered = { from: faulty.until + 2000, until: faulty.until + 6000 };
 /** The capacity is calculated for each so long a part of a period, because leaders move. */
 const sliceMs = 500;
@@ -63,8 +63,9 @@ export async function offerPeak(deps: PeakDeps, plan: PeakPlan): Promise<void> {
   const periodMs = (serviceMs * draw().partitions.length) / world.nodes.size / plan.factor;
   const calls = await repeat(world, { count: recovered.until / periodMs, periodMs }, next);
   const name = `the peak ${JSON.stringify(plan)}`;
-  const withQuorum = calls.filter(({ sentAt, partitions }) =>
-    sentAt >= began + recovered.from || !partitions.some((partition) => lost.has(partition)));
+  const needsNoQuorum = isAtAnyReplica(plan) && failure.scope === "quorum";
+  const withQuorum = calls.filter(({ sentAt, servedAt = sentAt, partitions }) =>
+    servedAt >= began + recovered.from || needsNoQuorum || !partitions.some((partition) => lost.has(partition)));
   const failed = withQuorum.filter(({ error }) => error !== undefined);
   if (failed[0] !== undefined) {
     const { sentAt, error } = failed[0];
@@ -105,18 +106,20 @@ function nodesOf({ nodes }: ClusterMap, replicas: readonly number[]): readonly s
 }
 
 /** Returns the requests that were served in time during a period, as a share of those that could have been. */
-function servedShare(
-  { serviceMs, request }: PeakPlan, period: Period, calls: readonly Call[], { executions }: LimitedNodes,
-): number {
-  const isAtAnyReplica = request === "eventual read" || request === "query";
+function servedShare(plan: PeakPlan, period: Period, calls: readonly Call[], { executions }: LimitedNodes): number {
+  const facts = { serviceMs: plan.serviceMs, executions, isAtAnyReplica: isAtAnyReplica(plan) };
   let capacity = 0;
   for (let { from } = period; from + sliceMs / 2 < period.until; from += sliceMs) {
     const until = from + sliceMs;
     const offered = calls.filter(({ sentAt }) => from <= sentAt && sentAt < until);
-    capacity += remainingCapacity({ from, until, serviceMs, offered, executions, isAtAnyReplica });
+    capacity += remainingCapacity({ ...facts, from, until, offered });
   }
   const served = calls.filter(({ servedAt = Infinity }) => period.from <= servedAt && servedAt < period.until);
   return capacity === 0 ? 1 : served.length / capacity;
+}
+
+function isAtAnyReplica({ request }: PeakPlan): boolean {
+  return request === "eventual read" || request === "query";
 }
 
 async function repeat(

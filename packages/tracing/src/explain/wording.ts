@@ -45,7 +45,7 @@ export function describeAttempt({ attributes: { node, result, leader, reason } }
 
 const stepByOperation: Readonly<Record<string, string>> = {
   TransactionPrepare: "prepare an item", TransactionCommit: "commit an item", TransactionAbort: "abort an item",
-  TransactionRead: "transactional read",
+  TransactionRead: "transactional read", probe: "wait until the partition accepts writes",
 };
 
 export function describeSpan(span: RecordedSpan): { readonly detail: string; readonly isError: boolean } {
@@ -65,7 +65,7 @@ function phrasesOf(span: RecordedSpan): readonly unknown[] {
     case "write":
     case "read":
       return [
-        operation === "Ledger" ? `ledger: ${event}` : stepByOperation[String(operation)], inPartition,
+        operation === "Ledger" ? `ledger: ${event}` : stepByOperation[String(event ?? operation)], inPartition,
         "hash" in attributes && `key hash ${attributes["hash"]}`, result !== "ok" && result,
       ];
     case "attempt":

@@ -24,8 +24,8 @@ export interface BacklogLimits {
 
 export interface SuspendedRequest {
   readonly bodyBytes: number;
-  /** Ends the request's wait with an error. */
-  evict(): void;
+  /** Ends a wait for a partition with an error. Returns false for other waits, which have their own limits. */
+  evict(): boolean;
 }
 
 interface Queue {
@@ -111,8 +111,7 @@ export class Backlog {
 
   #evict(request: SuspendedRequest): void {
     this.resume(request);
-    this.#deps.countShed("full");
-    request.evict();
+    if (request.evict()) this.countShed("full");
   }
 
   #remove(bodyBytes: number): void {

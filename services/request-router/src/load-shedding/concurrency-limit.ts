@@ -18,6 +18,8 @@ export interface LoadSample {
 
 const limitMin = 1;
 const limitMax = 2048;
+/** The share of the initial limit from which it grows again after an outage. */
+const slowStartShare = 1 / 8;
 const shrinkBy = 0.75;
 /** The wait at a node above which the limit falls. It rises below half of this. */
 const queuedMsMax = 100;
@@ -55,15 +57,23 @@ export class ConcurrencyLimit {
     this.#value = this.#initial;
   }
 
+  lowerTo(weight: number): void {
+    this.#value = Math.min(this.#value, Math.max(slowStartShare * this.#initial, weight));
+  }
+
+  /** Adapts to one response, because a request of several steps may take long to complete. */
+  noteWait(sample: Pick<LoadSample, "began" | "ended" | "queuedMs" | "inFlight">): void {
+    if (sample.queuedMs <= queuedMsMax) return;
+    // The wait is proportional to the weight in flight, which may be far below the limit.
+    const factor = Math.min(shrinkBy, queuedMsMax / sample.queuedMs);
+    this.#shrink(sample, Math.max(limitMin, factor * Math.min(sample.inFlight, this.#value)));
+  }
+
+  /** Adapts to a completed request. */
   adapt(sample: LoadSample): void {
     const { queuedMs, inFlight, weight, commands } = sample;
     const latencyMs = sample.ended - sample.began;
     const isBusy = sample.lagMs > busyLagMs;
-    if (queuedMs > queuedMsMax) {
-      // The wait is proportional to the weight in flight, which may be far below the limit.
-      const factor = Math.min(shrinkBy, queuedMsMax / queuedMs);
-      return this.#shrink(sample, Math.max(limitMin, factor * Math.min(inFlight, this.#value)));
-    }
     const floor = isBusy ? this.#initial / 2 : this.#initial;
     const isSlow = latencyMs > (isBusy ? busyLatencyMs : this.#slowMs);
     if (isSlow && this.#value >= floor) return this.#shrink(sample, Math.max(floor, shrinkBy * this.#value));
@@ -73,7 +83,7 @@ export class ConcurrencyLimit {
     this.#value = Math.min(limitMax, this.#value + step);
   }
 
-  #shrink({ began, ended }: LoadSample, value: number): void {
+  #shrink({ began, ended }: Pick<LoadSample, "began" | "ended">, value: number): void {
     if (began < this.#shrunkAt) return;
     this.#shrunkAt = ended;
     this.#value = value;

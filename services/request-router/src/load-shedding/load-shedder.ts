@@ -40,7 +40,7 @@ const ofItems = { initial: 64, slowMs: 1000 };
 const ofPages = { ...ofItems, initial: 256 };
 const ofBatches = { ...ofItems, initial: 128 };
 /** A transaction takes up to four round trips. */
-const ofTransactions = { ...ofPages, slowMs: 3000 };
+const ofTransactions = { ...ofBatches, slowMs: 3000 };
 const limitSettings = {
   "write": ofItems, "point-read": ofItems, "range-read": ofPages, "stream-read": ofPages,
   "search": ofBatches, "batch": ofBatches, "transact-get": ofTransactions, "transact-write": ofTransactions,
@@ -50,8 +50,9 @@ const pageCommands = 8;
 const searchCommands = 32;
 /** The assumed size of a flow's first pages. An export begins with many full ones at once. */
 const firstPageBytes = 512 << 10;
-/** A transaction sends two commands for each item. */
+/** A transaction sends two commands for each item, and one that writes sends three to the ledger. */
 const transactionSteps = 2;
+const ledgerSteps = 3;
 
 const queuedBytesMax = { small: 256 << 20, large: 512 << 20 };
 
@@ -119,6 +120,7 @@ function workOf(deps: LoadShedderDeps, plan: Exclude<Plan, { kind: "control" | "
     case "batch":
       return atManyNodes(plan.parts[0]?.command, plan.parts.length);
     case "transact-write":
+      return atManyNodes(plan.parts[0], transactionSteps * plan.parts.length + ledgerSteps);
     case "transact-get":
       return atManyNodes(plan.parts[0], transactionSteps * plan.parts.length);
   }

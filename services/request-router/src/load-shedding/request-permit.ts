@@ -60,6 +60,10 @@ export class RequestPermit implements LoadPermit, SuspendedRequest {
     return this.#requeuedMs + (this.#resuming === undefined ? 0 : this.#deps.clock.now() - this.#requeuedAt);
   }
 
+  get hasWaited(): boolean {
+    return this.#waiting !== undefined;
+  }
+
   get isHeld(): boolean {
     return this.#slot !== undefined;
   }
@@ -99,20 +103,22 @@ export class RequestPermit implements LoadPermit, SuspendedRequest {
     this.#place?.queue.backlog.suspend(this);
   }
 
-  evict(): void {
-    for (const command of this.#waiting ?? []) command.shed("overload");
+  evict(): boolean {
+    const commands = [...this.#waiting ?? []];
+    for (const command of commands) command.shed("overload");
+    return commands.length > 0;
   }
 
   onServed(queuedMs: number, outcome: Outcome, responseBytes: number): void {
     this.#wasServed = true;
     this.#handledBytes += handledBytes(outcome, responseBytes);
-    if (this.#slot !== undefined) this.#slot.queuedMs = Math.max(this.#slot.queuedMs ?? 0, queuedMs);
+    if (this.#slot !== undefined) this.#place?.queue.noteWait(this.#slot, queuedMs);
   }
 
   end(): void {
     this.#hasEnded = true;
     const isForOneItem = this.#plan?.kind === "write" || this.#plan?.kind === "point-read";
-    const isAbandoned = isForOneItem && this.#waiting === undefined && this.#request.client?.isGone === true;
+    const isAbandoned = isForOneItem && !this.hasWaited && this.#request.client?.isGone === true;
     if (isAbandoned) this.#deps.noteAbandoned(this.#request);
     if (this.#handledBytes > 0) this.#place?.flow.measured(this.#handledBytes / this.#place.commands);
     this.#leave();
@@ -159,6 +165,7 @@ export class RequestPermit implements LoadPermit, SuspendedRequest {
     const { queue, flow, commands } = this.#place;
     const { bodyBytes } = this;
     const demand: Demand = { flow, commands, bodyBytes, hasBegun, client: this.#request.client };
+    if (this.hasWaited) queue.startSlowly();
     const slot = queue.tryEnter(demand);
     if (slot !== undefined) return void this.#hold(slot, demand);
     const since = this.#deps.clock.now();

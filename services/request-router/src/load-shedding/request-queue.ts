@@ -82,6 +82,12 @@ export class RequestQueue {
     return this.#deps.backlog;
   }
 
+  /** Lowers the limit to what is known to work, because the requests that waited for a partition arrive together. */
+  startSlowly(): void {
+    this.#endedAt = this.#deps.clock.now();
+    this.#limit.lowerTo(this.#inFlight);
+  }
+
   /** Returns a slot if there is room. */
   tryEnter(demand: Demand): Slot | undefined {
     if (this.#running === 0 && this.#deps.clock.now() - this.#endedAt > idleMs) this.#limit.reset();
@@ -102,6 +108,15 @@ export class RequestQueue {
       if (this.#sweepTimer === undefined) this.#sweepTimer = clock.after(sweepPeriodMs, () => this.#sweep());
       backlog.add(this, demand.bodyBytes);
     });
+  }
+
+  /** Notes the time for which one of a request's commands has waited at a node. */
+  noteWait(slot: Slot, queuedMs: number): void {
+    const isFirst = slot.queuedMs === undefined;
+    slot.queuedMs = Math.max(slot.queuedMs ?? 0, queuedMs);
+    if (queuedMs === 0) return;
+    const ended = this.#deps.clock.now();
+    this.#limit.noteWait({ began: isFirst ? slot.began : ended - queuedMs, ended, queuedMs, inFlight: this.#inFlight });
   }
 
   release({ demand: { flow, commands }, weight, began, isExcess, queuedMs }: Slot): void {

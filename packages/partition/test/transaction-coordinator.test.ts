@@ -26,6 +26,9 @@ class Cluster {
   delivered: string[] = [];
   /** The deadline of each kind of message. */
   readonly deadlines = new Map<string, number>();
+  /** The items whose partitions the router has seen fail, and those that accept no write now. */
+  failing: readonly string[] = [];
+  down: readonly string[] = [];
   wallNow = 1_700_000_000_000;
   readonly #random = createSeededRandom("coordinator");
   #now = 0;
@@ -48,7 +51,8 @@ class Cluster {
       return ++sent > messagesMax ? new Promise(() => {}) : Promise.resolve(this.deliver(command));
     };
     const random = this.#random.split(`${this.delivered.length}`);
-    return runTransaction({ clock: this.#clock, random, deliver, wasDeleted: () => false }, {
+    const isFailing = (part: WriteCommand): boolean => this.failing.includes(nameOf(part));
+    return runTransaction({ clock: this.#clock, random, deliver, wasDeleted: () => false, isFailing }, {
       id, ledger, payloadHash: plan.payloadHash, parts: plan.parts, deadline: 5000,
     });
   }
@@ -56,7 +60,8 @@ class Cluster {
   deliver(command: WriteCommand): DeliveryResult {
     this.delivered.push(command.operation === "Ledger" ? String(command["event"]) : command.operation);
     if (command.operation === "Ledger") return { kind: "ok", outcome: this.#ledger(command as LedgerCommand) };
-    const bench = this.#benchOf(command);
+    if (this.down.includes(nameOf(command))) return { kind: "unknown", reason: "no quorum" };
+    const bench = this.benches.get(nameOf(command)) as PartitionBench;
     let result: DeliveryResult = { kind: "unknown", reason: "no answer" };
     bench.partition.write({ command, epoch: 1, requestToken: new Uint8Array(0), attempt: 0 }, (reply) => {
       result = reply.status === "ok" ? { kind: "ok", outcome: reply.outcome } : { kind: "unavailable", reason: reply.status };
@@ -70,11 +75,6 @@ class Cluster {
     const { next, answer } = decideLedger(this.record, command, this.wallNow);
     if (next !== undefined) this.record = next ?? undefined;
     return { ...answer };
-  }
-
-  #benchOf({ position }: WriteCommand): PartitionBench {
-    const name = items.find((item) => Buffer.from(position.key).includes(item, 8)) as string;
-    return this.benches.get(name) as PartitionBench;
   }
 
   /** How often each item was added to, and whether any lock is left. */
@@ -94,6 +94,10 @@ class Cluster {
     const locks = [...this.benches.values()].reduce((sum, { partition }) => sum + partition.locks.size, 0);
     return `${counts.join("")} with ${locks} locks`;
   }
+}
+
+function nameOf({ position }: WriteCommand): string {
+  return items.find((item) => Buffer.from(position.key).includes(item, 8)) as string;
 }
 
 function addOne(item: string): object {
@@ -311,3 +315,23 @@ for (const [what, offsetMs, expected, waits] of ages) {
     assert.equal(pauses, waits);
   });
 }
+
+test("a transaction locks no item while any of its partitions is down, and runs when all accept writes", async () => {
+  const cluster = new Cluster();
+  [cluster.failing, cluster.down] = [["a", "c"], ["c"]];
+  assert.deepEqual(await cluster.run(Infinity), { kind: "unavailable", reason: "no quorum" });
+  assert.deepEqual(cluster.delivered, ["TransactionAbort", "TransactionAbort", "begin", "settle"]);
+  cluster.down = [];
+  assert.equal((await cluster.run(Infinity)).kind, "done");
+  assert.equal(cluster.state(), "111 with 0 locks");
+});
+
+test("the repetition of a committed transaction never reports a failure, although a partition is down", async () => {
+  for (const [messagesMax, kind] of [[5, "unknown"], [Infinity, "done"]] as const) {
+    const cluster = new Cluster();
+    void cluster.run(messagesMax);
+    await turns();
+    cluster.failing = cluster.down = ["c"];
+    assert.equal((await cluster.run(Infinity)).kind, kind);
+  }
+});

@@ -64,6 +64,7 @@ export type TransactionResult = TransactWriteResult | DeliveryFailure;
 const tookTooLong = "the transaction took too long and was ended";
 const abandoned = { kind: "unavailable", reason: "its client has gone", cause: "disconnected" } as const;
 const nameBytes = 16;
+/** The run of the aborts by which a coordinator tests a partition. */
 export const probeRun = "probe";
 /** The share of the remaining time that prepares may take; the rest is for committing or aborting. */
 const prepareShare = 0.6;
@@ -81,19 +82,20 @@ export async function runTransaction(
 ): Promise<TransactionResult> {
   const { payloadHash, parts, attempt } = transaction;
   const name = toHex(deps.random.bytes(nameBytes));
-  const failing = deps.isFailing && parts.find(deps.isFailing);
-  const failure = failing && await awaitPartition(deps, transaction, failing);
-  if (failure !== undefined) return failure;
+  const failure = parts.some((part) => deps.isFailing?.(part)) ? await awaitPartitions(deps, transaction) : undefined;
   if (deps.isAbandoned?.() === true) return abandoned;
+  // Even after a failure the ledger is asked, because an earlier request with this id may have committed.
   const participants = parts.map(({ tableId, position }) => ({ tableId, position }));
   const event = { event: "begin", run: name, owner: name, payloadHash, participants, attempt } as const;
   const begun = await beginOrJoin(deps, transaction, event);
   switch (begun.state) {
     case "silent":
       return { kind: "unavailable", reason: begun.reason, ...(begun.cause && { cause: begun.cause }) };
-    case "begun":
-      if (deps.isAbandoned?.() === true) return cancel(deps, { ...transaction, parts: [] }, begun.run, [abandoned]);
+    case "begun": {
+      const obstacle = deps.isAbandoned?.() === true ? abandoned : failure;
+      if (obstacle !== undefined) return cancel(deps, { ...transaction, parts: [] }, begun.run, [obstacle]);
       return prepareAndCommit(deps, transaction, begun.run);
+    }
     case "committed":
       return complete(deps, transaction, begun.record, true);
     case "done":
@@ -107,15 +109,19 @@ export async function runTransaction(
 }
 
 /**
- * Waits until a failed partition accepts a write, which is the abort of a run that never exists. A transaction that
- * began now would only load the ledger, and lock its items in healthy tables.
+ * Waits until each failed partition accepts a write, which is the abort of a run that never exists. A transaction that
+ * began now would lock its items in healthy tables.
  */
-async function awaitPartition(
-  { clock, deliver }: CoordinatorDeps, transaction: WriteTransaction, item: ParticipantItem,
+async function awaitPartitions(
+  { clock, deliver, isFailing }: CoordinatorDeps, transaction: WriteTransaction,
 ): Promise<DeliveryFailure | undefined> {
   const until = clock.now() + (transaction.deadline - clock.now()) * prepareShare;
-  const result = await deliver(itemCommand("TransactionAbort", transaction, probeRun, item), until);
-  return result.kind === "ok" || result.kind === "gone" ? undefined : { ...result, kind: "unavailable" };
+  for (const part of transaction.parts) {
+    if (isFailing?.(part) !== true) continue;
+    const result = await deliver(itemCommand("TransactionAbort", transaction, probeRun, part), until);
+    if (result.kind !== "ok" && result.kind !== "gone") return { ...result, kind: "unavailable" };
+  }
+  return undefined;
 }
 
 /**

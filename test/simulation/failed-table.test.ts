@@ -81,6 +81,36 @@ test("a thousand requests without a quorum fail at their deadline, and cause few
   assert.ok(attempts < 3000, `${attempts} attempts`);
 });
 
+test("strong reads of an item whose lock no ledger can decide delay no read of another item", async () => {
+  const cluster = await startFaultyCluster("lost ledger", { routers: 1, partitionsPerTable: 1 });
+  const { world } = cluster;
+  const [locked, other] = [{ id: { S: "locked" } }, { id: { S: "other" } }];
+  const transact = (): Request => ["TransactWriteItems", { TransactItems: [{ Put: { TableName: "things", Item: locked } }] }];
+  const get = (Key: object) => (): Request => ["GetItem", { TableName: "things", Key, ConsistentRead: true }];
+  await within(world, 20_000, offer(cluster, 1, 0, transact), "there is no ledger");
+  await cluster.wait(3000);
+  const ledger = cluster.replicas().find(({ table }) => table === "$transactions")!.group;
+  let isLedgerLost = false;
+  // The ledger fails between the transaction's prepare and its commit.
+  world.network.costs = {
+    latencyMs: () => 0.5, send: () => 0, receive: () => undefined, responseDelayMs: () => 0, reset() {},
+    process(_node, _from, message, handle) {
+      if (message.kind !== "request") return handle();
+      if (Buffer.from(message.body).includes("TransactionPrepare")) isLedgerLost = true;
+      if (!isLedgerLost || message.group !== ledger) handle();
+    },
+  };
+  void offer(cluster, 1, 0, transact);
+  await cluster.wait(8000);
+  const offered = Promise.all([locked, other].map((Key) => offer(cluster, 600, 10, get(Key))));
+  const [ofLocked, ofOther] = await within(world, 60_000, offered, "the reads did not end");
+  assert.deepEqual(ofOther!.filter(({ status, ms }) => status !== 200 || ms > 100).length, 0);
+  assert.deepEqual(ofLocked!.filter(({ body }) => !body.includes("ledger does not respond")), []);
+  isLedgerLost = false;
+  const [later] = await within(world, 60_000, offer(cluster, 1, 0, get(locked)), "the read did not end");
+  assert.equal(later!.status, 200);
+});
+
 /** Returns a cluster whose only partition serves 100 requests/s. */
 async function limitedCluster() {
   const cluster = await startFaultyCluster("limited", { routers: 1, partitionsPerTable: 1 });

@@ -43,7 +43,8 @@ export type PartitionReply =
   | { readonly status: "not-leader"; readonly leader: number }
   | { readonly status: "wrong-epoch" }
   /** The replica cannot serve the request now (no state yet, or overloaded). Nothing was done. */
-  | { readonly status: "unavailable"; readonly reason: string }
+  /** With `isItemLocked`, only this item cannot be read. */
+  | { readonly status: "unavailable"; readonly reason: string; readonly isItemLocked?: true }
   /** The disks have no space for the write, and another leader would not help. Nothing was done. */
   | { readonly status: "full"; readonly reason: string }
   | { readonly status: "unknown" };

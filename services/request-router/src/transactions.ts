@@ -36,8 +36,9 @@ export async function executeTransactWrite(
   const { random } = deps;
   const clock = requestClock(deps.clock, context.permit);
   const { trace, deadline } = context;
-  const creation = deps.catalog.find(ledgerTableName) === undefined
-    ? context.span?.child("control plane", { operation: "CreateTable" }) : undefined;
+  const isFirst = deps.catalog.find(ledgerTableName) === undefined;
+  if (isFirst) context.permit?.suspend();
+  const creation = isFirst ? context.span?.child("control plane", { operation: "CreateTable" }) : undefined;
   const { tableId: ledger } = await ensureSystemTable(deps, { definition: ledgerDefinition }, { trace, deadline });
   creation?.end();
   const deliver = (command: Parameters<typeof deps.dispatcher.write>[0], until: number): Promise<DeliveryResult> =>

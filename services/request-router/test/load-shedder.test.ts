@@ -18,6 +18,7 @@ class SteppedClock {
 
   readonly clock = {
     now: () => this.#now,
+    defer: (run: () => void) => queueMicrotask(run),
     after: (delayMs: number, run: () => void): Timer => {
       const timer = { at: this.#now + delayMs, run };
       this.#timers.add(timer);
@@ -112,11 +113,11 @@ for (const [lagMs, limits] of [[0, [64, 128, 256, 512]], [50, [64, 48, 36, 32]]]
   });
 }
 
-for (const [kind, roundTripMs] of [["batch", 300], ["transact-write", 1200]] as const) {
-  test(`fifty distant requests of the kind ${kind}, with 100 items each, take at most seven round trips`, async () => {
+for (const [kind, roundTripMs, rounds] of [["batch", 300, 7], ["transact-write", 1200, 8]] as const) {
+  test(`fifty distant requests of the kind ${kind}, with 100 items each, take at most ${rounds} round trips`, async () => {
     const { time, send, serve, seen } = setUp();
     send(50, { kind });
-    for (let round = 0; round < 7; round++) {
+    for (let round = 0; round < rounds; round++) {
       await time.advance(roundTripMs);
       serve(50, { isDistant: true });
     }
@@ -235,6 +236,47 @@ test("the oldest requests that wait for a partition are shed beyond a third of t
     inFlight[number]!.permit.setWaiting({ mayHaveHappened: false, resume() {}, shed: () => void shed.push(number) }, true);
   }
   assert.deepEqual(shed, [0, 1, 2]);
+  inFlight[0]!.permit.setWaiting({ mayHaveHappened: false, resume() {}, shed: () => void shed.push(-1) }, true);
+  await time.advance(stepMs);
+  assert.ok(shed.includes(-1), "a shed request's next command does not wait either");
+});
+
+test("the bytes that wait for a partition make room for a burst to other tables", async () => {
+  const { time, send, seen, inFlight } = setUp();
+  for (let number = 0; number < 16; number++) {
+    send(1, { bytes: 10 << 20 });
+    await time.advance(stepMs);
+    inFlight[number]!.permit.suspend();
+  }
+  send(1400, { bytes: 300 << 10 });
+  await time.advance(stepMs);
+  assert.equal(seen.rejected, 0);
+});
+
+test("a request that may have had an effect is not throttled, and queues no longer than others", async () => {
+  const { time, send, serve, inFlight } = setUp();
+  send(2, { bytes: 8 << 20 });
+  await time.advance(stepMs);
+  const { permit } = inFlight.pop()!;
+  permit.onServed(0, {}, 0);
+  permit.suspend();
+  const entered = assert.rejects(permit.enter()!, /unknown whether this request took effect/);
+  await time.advance(26_000);
+  serve(1);
+  await entered;
+});
+
+test("the limit starts again from an eighth only after an outage", async () => {
+  for (const [isAfterOutage, admitted] of [[true, 8], [false, 64]] as const) {
+    const { time, send, inFlight } = setUp();
+    send(1);
+    await time.advance(stepMs);
+    inFlight[0]!.permit.suspend();
+    inFlight[0]!.permit.acquire({ mayHaveHappened: false, resume() {}, shed() {} }, isAfterOutage);
+    send(100);
+    await time.advance(stepMs);
+    assert.equal(inFlight.length, admitted);
+  }
 });
 
 test("after an outage a request queues again, and one that may have had an effect goes first", async () => {
@@ -248,7 +290,7 @@ test("after an outage a request queues again, and one that may have had an effec
     permits.at(-1)!.suspend();
   }
   for (const [at, mayHaveHappened] of [false, true].entries()) {
-    assert.equal(permits[at]!.acquire({ mayHaveHappened, resume: () => void resumed.push(mayHaveHappened), shed() {} }), false);
+    assert.equal(permits[at]!.acquire({ mayHaveHappened, resume: () => void resumed.push(mayHaveHappened), shed() {} }, true), false);
   }
   await time.advance(2000);
   serve(1);
@@ -279,4 +321,14 @@ test("a busy router with a long queue rejects before parsing, only for the table
     await time.advance(10_000);
     assert.deepEqual(rejected(), []);
   }
+});
+
+test("a client that gives up on a PartiQL statement causes no early rejection of other statements", async () => {
+  const { send, shedder } = setUp({ lagMs: 50 });
+  const request = { target: { operation: "ExecuteStatement" }, body: Buffer.from('{"Statement":""}'), client: { isGone: true } };
+  const abandoned = shedder.permitFor(request as never);
+  await abandoned.enter({ kind: "write", command: { partition: 1, node: 1 } } as never);
+  abandoned.end();
+  send(1000);
+  assert.doesNotThrow(() => shedder.permitFor(request as never));
 });

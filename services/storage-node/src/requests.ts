@@ -199,6 +199,7 @@ function replyWith(partition: Partition, answer: PartitionReply, reply: Reply, r
     case "not-leader":
       return reply("not-leader", encodeBody({ leader: answer.leader }));
     case "unavailable":
+      return reply(answer.status, encodeBody({ reason: answer.reason, isItemLocked: answer.isItemLocked }));
     case "full":
       return reply(answer.status, encodeBody({ reason: answer.reason }));
     case "wrong-epoch":

@@ -17,6 +17,7 @@ export class AttemptGate implements WaitingCommand, OutageMember {
   readonly #command: GatedCommand;
   readonly cost: number;
   #outage: Outage | undefined;
+  #isWaiting = false;
   #hasPermit = false;
   #wait: Span | undefined;
   /** The last outage in which the command was parked, unless it has made an attempt since. */
@@ -36,9 +37,10 @@ export class AttemptGate implements WaitingCommand, OutageMember {
   /** Returns whether the attempt may be sent now. Otherwise the command's `attempt` or `shed` is called later. */
   mayAttempt(key: number): boolean {
     const outage = this.#outages.find(key);
+    const isAfterOutage = this.#outage?.hasEnded === true;
     this.#moveTo(outage);
     const mayAttempt = outage === undefined
-      ? this.#hasPermit ||= this.#permit.acquire(this) : this.#outages.join(outage, this);
+      ? this.#hasPermit ||= this.#permit.acquire(this, isAfterOutage) : this.#outages.join(outage, this);
     this.parkedIn = mayAttempt ? undefined : outage ?? this.parkedIn;
     if (!mayAttempt) this.#wait = this.#command.beginWait(outage === undefined ? "queue" : "outage");
     return mayAttempt;
@@ -49,6 +51,11 @@ export class AttemptGate implements WaitingCommand, OutageMember {
     const outage = this.#outages.begin(key, causes);
     this.#moveTo(outage);
     this.#outages.reconsider(outage, this);
+  }
+
+  /** Gives up the permit until the next attempt, because the command waits although its partition serves. */
+  pause(): void {
+    this.#moveTo(undefined, true);
   }
 
   isDue(): boolean {
@@ -71,11 +78,12 @@ export class AttemptGate implements WaitingCommand, OutageMember {
     this.#release();
   }
 
-  #moveTo(outage: Outage | undefined): void {
-    if (outage === this.#outage) return;
+  #moveTo(outage: Outage | undefined, isWaiting = outage !== undefined): void {
+    if (outage === this.#outage && isWaiting === this.#isWaiting) return;
     if (this.#outage !== undefined) this.#outages.leave(this.#outage, this);
     this.#outage = outage;
-    this.#permit.setWaiting(this, outage !== undefined);
+    this.#isWaiting = isWaiting;
+    this.#permit.setWaiting(this, isWaiting);
     this.#release();
   }
 

@@ -134,6 +134,7 @@ export interface Batch {
 }
 
 const pauseMs = 20;
+const lockedPauseMs = 250;
 /** A command counts as one more for each so many bytes, in the pauses and the limits of an outage. */
 const bytesPerCost = 64 << 10;
 /** The number of redirects (leader hints and wrong-epoch responses) that are followed without a pause. */
@@ -455,9 +456,18 @@ class Delivery implements GatedCommand {
         return this.#endOutage();
       default:
         this.#retryCauses.note(name, `${reasonIn(body) ?? response.status} at`);
+        if (isItemLocked(body)) return this.#awaitItem();
         this.#turn++;
         return this.#pauseThenRetry();
     }
+  }
+
+  /** Retries a read whose item has a lock that the ledger cannot decide. The partition serves its other items. */
+  #awaitItem(): void {
+    this.#context.onRetry?.();
+    this.#gate?.pause();
+    this.#endOutage();
+    this.#deps.clock.after(Math.min(lockedPauseMs, Math.max(0, this.#context.deadline - this.#now())), this.attempt);
   }
 
   #succeed({ partition, lastToken }: PartitionRecord, node: string, response: Response): void {
@@ -597,6 +607,10 @@ class Delivery implements GatedCommand {
 
 function costOf(bytes: number): number {
   return 1 + Math.floor(bytes / bytesPerCost);
+}
+
+function isItemLocked(body: Uint8Array): boolean {
+  return body.length > 0 && decodeBody<{ readonly isItemLocked?: boolean }>(body).isItemLocked === true;
 }
 
 /** Returns the token that a read across partitions has reached, or undefined if it cannot continue. */

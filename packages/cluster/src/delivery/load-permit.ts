@@ -10,8 +10,11 @@ export interface LoadPermit {
   readonly requeuedMs: number;
   /** Whether one of its commands has had to wait for a partition. */
   readonly hasWaited: boolean;
-  /** Returns true if the command may load a node now, until `release`. Otherwise it is resumed or shed later. */
-  acquire(command: WaitingCommand): boolean;
+  /**
+   * Returns true if the command may load a node now, until `release`. Otherwise it is resumed or shed later.
+   * `isAfterOutage` says that its partition has just recovered, so that many others arrive with it.
+   */
+  acquire(command: WaitingCommand, isAfterOutage: boolean): boolean;
   release(): void;
   /** Notes whether a command waits for a partition. The share is given up while all commands do. */
   setWaiting(command: WaitingCommand, isWaiting: boolean): void;

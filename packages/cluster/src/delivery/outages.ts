@@ -20,6 +20,7 @@ export interface Outage {
   readonly since: number;
   /** When a command last joined those that retry. */
   joinedAt: number;
+  hasEnded?: true;
 }
 
 /** The total cost of the commands that retry. Each outage may have one beyond that. */
@@ -50,7 +51,8 @@ export class Outages {
   /** Notes a failed attempt. */
   begin(key: number, causes: RetryCauses): Outage {
     const since = this.#clock.now();
-    const outage = this.find(key) ?? { retrying: new Set(), parked: new Set(), causes, since, joinedAt: since };
+    const outage: Outage =
+      this.find(key) ?? { retrying: new Set(), parked: new Set(), causes, since, joinedAt: since };
     outage.causes = causes;
     this.#outageByKey.set(key, outage);
     if (this.#outageByKey.size > outagesMax) this.end(this.#outageByKey.keys().next().value!);
@@ -62,6 +64,7 @@ export class Outages {
     const outage = this.find(key);
     if (outage === undefined) return;
     this.#outageByKey.delete(key);
+    outage.hasEnded = true;
     const parked = [...outage.parked];
     for (const member of [...outage.retrying, ...parked]) this.leave(outage, member);
     for (const member of parked) member.resume();

@@ -42,6 +42,7 @@ const settleAfterMs = 30_000;
 const recordSweepMs = 20_000;
 /** The limit on concurrent ledger queries about locks. */
 const asksMax = 100;
+const undecidedMax = 10_000;
 /** The records of one ledger partition that a sweep settles or deletes concurrently. */
 const sweepSlots = 32;
 
@@ -54,6 +55,8 @@ export function createTransactionRecovery(deps: RecoveryDeps): TransactionRecove
   const { clock } = deps;
   const resolving = new Set<HeldLock>();
   const queriedAt = new WeakMap<HeldLock, number>();
+  /** The runs whose ledger did not respond to the last query about one of their locks. */
+  const undecided = new Set<string>();
   const sweeping = new Set<Partition>();
   let sweptAt = clock.now();
 
@@ -95,6 +98,9 @@ export function createTransactionRecovery(deps: RecoveryDeps): TransactionRecove
     const lock = decodeLock(held.value);
     const force = isEarly || clock.now() - held.seenAt >= (lock.patienceMs ?? coordinatorMs);
     const response = await queryLedger(lock, { event: "settle", run: lock.run, force });
+    if (undecided.size >= undecidedMax) undecided.clear();
+    if (response === undefined) undecided.add(lock.run);
+    else undecided.delete(lock.run);
     if (response !== undefined && response.state !== "pending") {
       if (clock.now() - held.seenAt >= queryAfterMs) {
         if (response.state === "over") probe("a lock was ended whose transaction nobody had committed");
@@ -169,6 +175,8 @@ export function createTransactionRecovery(deps: RecoveryDeps): TransactionRecove
   return {
     poll,
     stateOf(lock, done) {
+      // A read that waited here would hold a share of its router's limit. Recovery keeps asking the ledger.
+      if (undecided.has(lock.run)) return done("unknown");
       void queryLedger(lock, { event: "settle", run: lock.run, force: false }).then((response) => {
         switch (response?.state) {
           case "pending":

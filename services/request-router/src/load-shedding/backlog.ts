@@ -38,6 +38,8 @@ interface Queue {
 const requestsMax = 8000;
 /** A suspended request also has its parsed body and its commands in memory. */
 const suspendedCopies = 3;
+/** The share of the bytes that suspended requests keep when the queues need the room. */
+const suspendedShare = 1 / 8;
 const warnAfterMs = 1000;
 const warningIntervalMs = 5000;
 
@@ -47,7 +49,8 @@ export class Backlog {
   readonly #queues = new Set<Queue>();
   readonly #suspended = new Set<SuspendedRequest>();
   #requests = 0;
-  #bytes = 0;
+  #queuedBytes = 0;
+  #suspendedBytes = 0;
   #rejected = 0;
   #warnedAt = -Infinity;
 
@@ -67,19 +70,19 @@ export class Backlog {
   /** Counts a request that has joined a queue. */
   add(queue: Queue, bodyBytes: number): void {
     this.#queues.add(queue);
-    this.#bytes += bodyBytes;
+    this.#queuedBytes += bodyBytes;
     this.#deps.waiting.set(++this.#requests);
     this.#enforceLimits();
   }
 
   suspend(request: SuspendedRequest): void {
     this.#suspended.add(request);
-    this.#bytes += suspendedCopies * request.bodyBytes;
+    this.#suspendedBytes += suspendedCopies * request.bodyBytes;
     this.#enforceLimits();
   }
 
   resume(request: SuspendedRequest): void {
-    if (this.#suspended.delete(request)) this.#bytes -= suspendedCopies * request.bodyBytes;
+    if (this.#suspended.delete(request)) this.#suspendedBytes -= suspendedCopies * request.bodyBytes;
   }
 
   admit(bodyBytes: number, waitedMs: number): void {
@@ -100,22 +103,31 @@ export class Backlog {
     this.#warn(waitedMs);
   }
 
-  /** Sheds from the longest queue, or the oldest suspended request if there are more of those. */
   #enforceLimits(): void {
-    while (this.#requests + this.#suspended.size > requestsMax || this.#bytes > this.#limits.bytesMax) {
-      const [longest] = [...this.#queues].sort((one, other) => other.length - one.length);
+    const { bytesMax } = this.#limits;
+    while (this.#queuedBytes + this.#suspendedBytes > bytesMax) {
+      if (this.#suspendedBytes > suspendedShare * bytesMax) this.#evictOldest();
+      else this.#longestQueue()!.makeRoom();
+    }
+    while (this.#requests + this.#suspended.size > requestsMax) {
+      const longest = this.#longestQueue();
       if (longest !== undefined && longest.length > this.#suspended.size) longest.makeRoom();
-      else this.#evict(this.#suspended.values().next().value!);
+      else this.#evictOldest();
     }
   }
 
-  #evict(request: SuspendedRequest): void {
+  #longestQueue(): Queue | undefined {
+    return [...this.#queues].sort((one, other) => other.length - one.length)[0];
+  }
+
+  #evictOldest(): void {
+    const request = this.#suspended.values().next().value!;
     this.resume(request);
     if (request.evict()) this.countShed("full");
   }
 
   #remove(bodyBytes: number): void {
-    this.#bytes -= bodyBytes;
+    this.#queuedBytes -= bodyBytes;
     this.#deps.waiting.set(--this.#requests);
   }
 

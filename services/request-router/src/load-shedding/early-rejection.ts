@@ -25,8 +25,8 @@ export class EarlyRejection {
   }
 
   noteAbandoned(request: Request): void {
-    if (this.#clock.lagMs() <= busyLagMs) return;
-    const kind = kindOf(request);
+    const kind = this.#clock.lagMs() > busyLagMs ? kindOf(request) : undefined;
+    if (kind === undefined) return;
     this.#forgetOld();
     this.#abandonedAtByKind.delete(kind);
     this.#abandonedAtByKind.set(kind, this.#clock.now());
@@ -35,7 +35,8 @@ export class EarlyRejection {
   rejects(request: Request, queued: number): boolean {
     if (queued < queuedMax) return false;
     this.#forgetOld();
-    return this.#abandonedAtByKind.size > 0 && this.#abandonedAtByKind.has(kindOf(request));
+    const kind = this.#abandonedAtByKind.size > 0 ? kindOf(request) : undefined;
+    return kind !== undefined && this.#abandonedAtByKind.has(kind);
   }
 
   #forgetOld(): void {
@@ -46,6 +47,8 @@ export class EarlyRejection {
   }
 }
 
-function kindOf({ target, body }: Request): string {
-  return `${target.operation} ${tableMember.exec(body.toString("latin1"))?.[1]}`;
+/** Returns undefined for a PartiQL statement, whose table only the parser can find. */
+function kindOf({ target, body }: Request): string | undefined {
+  const table = tableMember.exec(body.toString("latin1"))?.[1];
+  return table === undefined ? undefined : `${target.operation} ${table}`;
 }

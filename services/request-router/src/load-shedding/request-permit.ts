@@ -1,6 +1,6 @@
 // One request's standing with the load shedder. The request holds a slot of a queue (request-queue.ts) while it loads
 // the nodes. It is suspended while all its commands wait for partitions that cannot serve, and must then queue again.
-import { disconnectedError, overloadError } from "@azimuth/cluster/client/outcomes.ts";
+import { disconnectedError, failureOf, overloadError } from "@azimuth/cluster/client/outcomes.ts";
 import type { LoadPermit, WaitingCommand } from "@azimuth/cluster/delivery/load-permit.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { RouterRequest } from "@azimuth/aws-protocol/router-request.ts";
@@ -41,7 +41,9 @@ export class RequestPermit implements LoadPermit, SuspendedRequest {
   #resuming: WaitingCommand[] | undefined;
   #waitedMs = 0;
   #handledBytes = 0;
-  #wasServed = false;
+  /** Whether one of its commands was executed, or may have been. */
+  #hasBegun = false;
+  #isEvicted = false;
   #hasEnded = false;
   #requeuedAt = 0;
   #requeuedMs = 0;
@@ -74,13 +76,16 @@ export class RequestPermit implements LoadPermit, SuspendedRequest {
     // A command of an earlier plan has already queued the request, and those of this one will wait with it.
     if (this.#resuming !== undefined) return undefined;
     return this.#queue(false)?.then((reason) => {
+      if (reason === undefined) return;
       if (reason === "disconnected") throw disconnectedError();
-      if (reason) throw overloadError(`this one waited ${Math.round(this.#waitedMs)} ms in the router's queue`);
+      const waited = `this one waited ${Math.round(this.#waitedMs)} ms in the router's queue`;
+      throw this.#hasBegun ? failureOf({ kind: "unknown", reason: waited }) : overloadError(waited);
     });
   }
 
-  acquire(command: WaitingCommand): boolean {
-    if (this.#slot === undefined && this.#resuming === undefined && !this.#hasEnded) this.#requeue(command);
+  acquire(command: WaitingCommand, isAfterOutage: boolean): boolean {
+    this.#hasBegun ||= command.mayHaveHappened;
+    if (this.#slot === undefined && this.#resuming === undefined && !this.#hasEnded) this.#requeue(isAfterOutage);
     if (this.#resuming === undefined) this.#running++;
     else this.#resuming.push(command);
     return this.#resuming === undefined;
@@ -92,8 +97,11 @@ export class RequestPermit implements LoadPermit, SuspendedRequest {
   }
 
   setWaiting(command: WaitingCommand, isWaiting: boolean): void {
+    this.#hasBegun ||= command.mayHaveHappened;
     if (isWaiting) (this.#waiting ??= new Set()).add(command);
     else this.#waiting?.delete(command);
+    // The further commands of a paced batch or a transaction would keep the request in memory.
+    if (isWaiting && this.#isEvicted) this.#deps.clock.defer(() => this.evict());
     this.#maybeSuspend();
   }
 
@@ -105,12 +113,13 @@ export class RequestPermit implements LoadPermit, SuspendedRequest {
 
   evict(): boolean {
     const commands = [...this.#waiting ?? []];
+    this.#isEvicted ||= commands.length > 0;
     for (const command of commands) command.shed("overload");
     return commands.length > 0;
   }
 
   onServed(queuedMs: number, outcome: Outcome, responseBytes: number): void {
-    this.#wasServed = true;
+    this.#hasBegun = true;
     this.#handledBytes += handledBytes(outcome, responseBytes);
     if (this.#slot !== undefined) this.#place?.queue.noteWait(this.#slot, queuedMs);
   }
@@ -140,8 +149,8 @@ export class RequestPermit implements LoadPermit, SuspendedRequest {
     else this.#place?.queue.release(slot);
   }
 
-  #requeue({ mayHaveHappened }: WaitingCommand): void {
-    const queued = this.#queue(this.#wasServed || mayHaveHappened);
+  #requeue(isAfterOutage: boolean): void {
+    const queued = this.#queue(isAfterOutage);
     if (queued === undefined) return;
     const commands: WaitingCommand[] = this.#resuming = [];
     this.#requeuedAt = this.#deps.clock.now();
@@ -158,14 +167,14 @@ export class RequestPermit implements LoadPermit, SuspendedRequest {
   }
 
   /** Returns undefined if the request need not wait. The place is found each time, because leaders change. */
-  #queue(hasBegun: boolean): Promise<ShedReason | undefined> | undefined {
+  #queue(isAfterOutage: boolean): Promise<ShedReason | undefined> | undefined {
     this.#leave();
     this.#place = this.#deps.placeOf(this.#request, this.#plan);
     if (this.#place === undefined) return undefined;
     const { queue, flow, commands } = this.#place;
     const { bodyBytes } = this;
-    const demand: Demand = { flow, commands, bodyBytes, hasBegun, client: this.#request.client };
-    if (this.hasWaited) queue.startSlowly();
+    const demand: Demand = { flow, commands, bodyBytes, hasBegun: this.#hasBegun, client: this.#request.client };
+    if (isAfterOutage) queue.startSlowly();
     const slot = queue.tryEnter(demand);
     if (slot !== undefined) return void this.#hold(slot, demand);
     const since = this.#deps.clock.now();

@@ -55,7 +55,7 @@ export class RequestQueue {
   readonly #deps: RequestQueueDeps;
   readonly #limit: ConcurrencyLimit;
   readonly #waiting = new FairQueue<Flow, Waiting>();
-  /** The waiting requests that have begun. They are never shed, and others wait until there are none. */
+  /** The waiting requests that have begun. Only their time limit sheds them, and others wait until there are none. */
   readonly #begun: Waiting[] = [];
   /** The number of each flow's requests in flight. */
   readonly #runningByFlow = new Map<Flow, number>();
@@ -156,8 +156,11 @@ export class RequestQueue {
   #admitNext(): void {
     const { clock, backlog } = this.#deps;
     while (this.#begun.length > 0 && this.#inFlight < this.#limit.value) {
-      const { demand, done } = this.#begun.shift()!;
-      done(this.#begin(demand, false));
+      const { demand, since, done } = this.#begun.shift()!;
+      // A later retry might no longer find the idempotency record of its first attempt.
+      const isLate = clock.now() - since > backlog.waitMsMax;
+      if (isLate) backlog.countShed("timeout", clock.now() - since);
+      done(isLate ? "timeout" : this.#begin(demand, false));
     }
     while (this.length > 0 && this.#inFlight < this.#limit.value) {
       const next = this.#takeNext();

@@ -1,6 +1,6 @@
 // Writes one data file of an export as gzipped lines, and computes its checksums for the manifest.
 import { createHash } from "node:crypto";
-import { Readable } from "node:stream";
+import { pipeline, Readable } from "node:stream";
 import { createGzip } from "node:zlib";
 import type { ObjectStore } from "@azimuth/archive/object-store.ts";
 import type { ExportedFile } from "@azimuth/operations/transfers/export-job.ts";
@@ -29,12 +29,16 @@ export async function writeDataFile(
       if (page.length > 0) yield `${page.map((line) => line.text).join("\n")}\n`;
     }
   };
-  const source = Readable.from(text());
-  const compressed = createGzip({ chunkSize: compressedChunkBytes });
-  source.once("error", (error) => compressed.destroy(error));
   const sums = new Checksums();
-  await store.put(key, sums.of(source.pipe(compressed) as AsyncIterable<Buffer>));
+  await store.put(key, sums.of(gzipped(text())));
   return { key, items, bytes, ...sums.result() };
+}
+
+/** Reads nothing until it is iterated, so that every error has a consumer. It closes `text` if the consumer stops. */
+async function* gzipped(text: AsyncIterable<string>): AsyncGenerator<Buffer> {
+  const gzip = createGzip({ chunkSize: compressedChunkBytes });
+  // The pipeline destroys `gzip` with any error, which the iteration then throws.
+  yield* pipeline(Readable.from(text), gzip, () => undefined) as AsyncIterable<Buffer>;
 }
 
 class Checksums {

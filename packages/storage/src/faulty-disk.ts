@@ -21,6 +21,7 @@ export function withFileFaults(files: Files, deps: FaultyDiskDeps): Files {
     rewrite: (name, offset) => files.rewrite(name, offset),
     remove: (name) => files.remove(name),
     writeAtomically: (name, content) => files.writeAtomically(name, content),
+    writeInBackground: (name, content, done) => files.writeInBackground(name, content, done),
     readWhole: (name) => files.readWhole(name),
   };
 }

@@ -46,6 +46,11 @@ export interface Files {
   remove(name: string): void;
   /** Replaces a small file atomically and durably. */
   writeAtomically(name: string, content: Uint8Array): void;
+  /**
+   * Does the same without blocking the event loop; one call at a time for each name. A `writeAtomically` of that name
+   * meanwhile takes precedence. `done` may run before the call returns, and a failure also goes to `onFatal`.
+   */
+  writeInBackground(name: string, content: Uint8Array, done: (error: Error | undefined) => void): void;
   /** Returns the content of a small file; undefined if it does not exist. */
   readWhole(name: string): Uint8Array | undefined;
 }

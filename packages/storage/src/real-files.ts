@@ -5,7 +5,7 @@
 // grow by steps of written zeros, so that most syncs need not update the file's metadata; the zeros after the last
 // append are truncated when the file is closed, and after a crash a reader finds them. Nothing is retried: after a
 // failed sync the kernel may have dropped the very pages it failed to write.
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { assert } from "@azimuth/foundation/assert.ts";
 import {
   durabilityOf, thisSystem, type DiskSystem, type Durability,
@@ -51,7 +51,8 @@ export function createRealFiles({ directory, onFatal, system = thisSystem }: Rea
     durability.syncDirectory(directory);
   });
 
-  return {
+  const replacementByName = new Map<string, Replacement>();
+  const files: Files = {
     list: () => fatally(() => fs.readdirSync(directory).filter((name) => !name.endsWith(temporarySuffix)).sort()),
     create(name, preallocateBytes) {
       return fatally(() => {
@@ -95,6 +96,7 @@ export function createRealFiles({ directory, onFatal, system = thisSystem }: Rea
     writeAtomically(name, content) {
       fatally(() => {
         const path = pathOf(name);
+        replacementByName.get(name)?.cancel();
         const temporary = path + temporarySuffix;
         const descriptor = fs.openSync(temporary, "w", 0o644);
         fs.writeFileSync(descriptor, content);
@@ -104,11 +106,64 @@ export function createRealFiles({ directory, onFatal, system = thisSystem }: Rea
         durability.syncNewName(path);
       });
     },
+    writeInBackground(name, content, done) {
+      // Windows cannot replace a file that another thread has open.
+      if (system.platform === "win32") {
+        files.writeAtomically(name, content);
+        return done(undefined);
+      }
+      assert(!replacementByName.has(name), `${name}: one write in the background at a time`);
+      replacementByName.set(name, replaceInBackground(system, pathOf(name), content, (error) => {
+        replacementByName.delete(name);
+        if (error !== undefined) onFatal(error);
+        done(error);
+      }));
+    },
     readWhole(name) {
       return fatally(() => {
         const path = pathOf(name);
         return fs.existsSync(path) ? fs.readFileSync(path) : undefined;
       });
+    },
+  };
+  return files;
+}
+
+interface Replacement {
+  /** Ensures that the file is not replaced after this call. */
+  cancel(): void;
+}
+
+function replaceInBackground(
+  system: DiskSystem, path: string, content: Uint8Array, done: (error: Error | undefined) => void,
+): Replacement {
+  const { fs } = system;
+  const temporary = `${path}.background${temporarySuffix}`;
+  let isCancelled = false;
+  const rename = (): void => {
+    if (isCancelled) return fs.rm(temporary, { force: true }, (error) => done(error ?? undefined));
+    fs.rename(temporary, path, (error) => {
+      if (isCancelled) done(undefined);
+      else if (error !== null) done(error);
+      else durabilityOf(system).syncDirectoryInBackground(dirname(path), done);
+    });
+  };
+  fs.open(temporary, "w", 0o644, (error, descriptor) => {
+    if (error !== null) return done(error);
+    const close = (failure: Error | null): void =>
+      fs.close(descriptor, () => (failure === null ? rename() : done(failure)));
+    writeAll(fs, { descriptor, buffers: [content], offset: 0 }, (failure) =>
+      (failure === undefined ? fs.fsync(descriptor, close) : close(failure)));
+  });
+  return {
+    cancel() {
+      isCancelled = true;
+      // A rename on another thread has either happened by now, or finds no file.
+      try {
+        fs.unlinkSync(temporary);
+      } catch (error) {
+        if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
+      }
     },
   };
 }

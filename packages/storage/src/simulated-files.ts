@@ -4,7 +4,8 @@
 // What was synced survives a crash whole. Of an append in flight, each 512-byte sector is written, left as zeros or
 // filled with garbage, and the file may end anywhere within it, or continue with preallocated zeros. When only the
 // process ends, the next one finds the append whole, because the system's cache has it, and a later crash may still
-// tear it. Creating, truncating, removing and atomic writing are durable when they return.
+// tear it. Creating, truncating, removing and atomic writing are durable when they return. So is a write in the
+// background, unless the disk is stalled: it then waits, and is lost if the process ends.
 //
 // Every operation is one or two numbered steps (an append has two: submitted and completed); `killAfter` stops the
 // process at a given step, so that a test can crash at each of them in turn.
@@ -185,6 +186,17 @@ class Disk implements SimulatedDisk {
       writeAtomically: (name, content) => {
         step();
         this.#files.set(name, storedFile(content.slice(), false));
+      },
+      writeInBackground: (name, content, done) => {
+        step();
+        const [before, after] = [this.#files.get(name), storedFile(content.slice(), false)];
+        const complete = (): void => {
+          if (session !== this.#session) return;
+          if (this.#files.get(name) === before) this.#files.set(name, after);
+          done(undefined);
+        };
+        if (this.#stalledUntil > this.#options.clock.now()) this.#later(content.length, complete);
+        else complete();
       },
       readWhole: (name) => this.content(name),
     };

@@ -121,6 +121,21 @@ export function describeFiles(name: string, open: () => FilesUnderTest): void {
     assert.deepEqual(subject.files.list(), ["mark"]);
   });
 
+  check("a small file is replaced in the background", async (subject) => {
+    for (const text of ["first, longer", "second"]) {
+      assert.equal(await new Promise((resolve) => subject.files.writeInBackground("mark", utf8(text), resolve)), undefined);
+    }
+    assert.equal(fromUtf8(subject.reopen().readWhole("mark") as Uint8Array), "second");
+    assert.deepEqual(subject.files.list(), ["mark"]);
+  });
+
+  check("a write in the background does not replace a later one", async (subject) => {
+    const earlier = new Promise((resolve) => subject.files.writeInBackground("overtaken", utf8("earlier"), resolve));
+    subject.files.writeAtomically("overtaken", utf8("later"));
+    assert.equal(await earlier, undefined);
+    assert.equal(fromUtf8(subject.reopen().readWhole("overtaken") as Uint8Array), "later");
+  });
+
   check("creating a file that exists and opening one that does not are refused", async (subject) => {
     subject.files.create("a", 0).close();
     assert.throws(() => subject.files.create("a", 0));

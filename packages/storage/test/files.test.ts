@@ -62,6 +62,10 @@ function checkAfterwards(files: Files, system: OtherSystem): Files {
     truncate: (name, size) => afterwards(files.truncate(name, size)),
     rewrite: (name, offset) => afterwards(files.rewrite(name, offset)),
     writeAtomically: (name, content) => afterwards(files.writeAtomically(name, content)),
+    writeInBackground: (name, content, done) => files.writeInBackground(name, content, (error) => {
+      if (name !== "overtaken") system.assertDurable();
+      done(error);
+    }),
   };
 }
 

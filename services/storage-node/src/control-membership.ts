@@ -17,6 +17,8 @@ export interface ControlMembershipDeps {
   /** Node numbers that group 0 starts on. */
   readonly founders: readonly number[];
   identity(): Identity;
+  /** Makes the cluster map durable, before a replica is created or destroyed because of it. */
+  flushMap(): void;
   /** Creates the control plane's state machine, which this file opens and destroys. */
   create(): Control;
   /** Records that this node now holds that replica of group 0. */
@@ -58,6 +60,7 @@ export function createControlMembership(deps: ControlMembershipDeps): ControlMem
     }
     // The process ended before recording this replica. Record it now, so that a later loss from the log is noticed.
     if (recovered && held > (identity.controlReplica ?? 0)) deps.joined(held);
+    deps.flushMap();
     control = deps.create();
     control.open({ recovered, replica, founding }, () => deps.joined(replica));
   };
@@ -69,6 +72,7 @@ export function createControlMembership(deps: ControlMembershipDeps): ControlMem
       const held = logStore.group(controlGroup);
       if (control === undefined) return open();
       if (held === undefined || !mustDestroy(follower, { group: controlGroup, replica: held.replica })) return;
+      deps.flushMap();
       const leaving = control;
       control = undefined;
       isLeaving = true;

@@ -92,7 +92,7 @@ import { createTableArchives, type TableArchives } from "./table-archives.ts";
 import { scrubMessageIn, scrubTopic } from "./scrub/scrub-messages.ts";
 import { Scrubber, type ScrubConfig } from "./scrub/scrubber.ts";
 import { nodeStatus, placementOf, tableMapOf, tableOfGroup, type NodeStatus } from "./status.ts";
-import { loadMap, saveMap } from "./stored-map.ts";
+import { StoredMap } from "./stored-map.ts";
 import { createVectorDeps } from "./vector-deps.ts";
 import type { EventJournal } from "@azimuth/cluster/events/event-journal.ts";
 import { createBlockerEvents } from "./replicas/blocker-events.ts";
@@ -228,6 +228,7 @@ class NodeProcess implements StorageNode {
   readonly #follower = new MapFollower();
   /** The map for routing to other nodes' replicas; it learns of splits before group 0 does. */
   readonly #routes = this.#follower.mirror();
+  readonly #storedMap: StoredMap;
   readonly #names: NodeNames;
   readonly #connection: ClusterConnection;
   readonly #registration: Registration;
@@ -261,6 +262,7 @@ class NodeProcess implements StorageNode {
     const incarnation = toHex(random.bytes(incarnationBytes));
     this.#identity = loadIdentity(deps.files, { cluster, name, incarnation });
     const follower = this.#follower;
+    this.#storedMap = new StoredMap(deps.files, follower);
     const transport = this.#transport;
     const requester = createRequester({
       transport, clock, random: random.split("requests"), timedOut: (peer) => this.#relays?.suspect(peer),
@@ -307,9 +309,9 @@ class NodeProcess implements StorageNode {
   }
 
   start(): void {
-    const { clock, log, files } = this.#deps;
+    const { clock, log } = this.#deps;
     const { name, zone, advertise: endpoint, members } = this.#config;
-    loadMap(files, this.#follower);
+    this.#storedMap.load();
     // Connect before joining, because only the map names the current leader of group 0 and the nodes that hold it: its
     // replica here may have been removed, or partitioned away, without knowing it.
     this.#connection.start({
@@ -482,6 +484,7 @@ class NodeProcess implements StorageNode {
       node: () => this.#identity.number,
       findTable: (id) => this.#follower.tableOwning(id),
       mapRevision: () => this.#follower.revision,
+      flushMap: () => this.#storedMap.flush(),
       expired: ({ name }) => this.#expired.add(name),
       isUpgraded: () => this.#versions.isUpgraded,
       send(command, done) {
@@ -509,6 +512,7 @@ class NodeProcess implements StorageNode {
       follower: this.#follower,
       founders: this.#names.founders,
       identity: () => this.#identity,
+      flushMap: () => this.#storedMap.flush(),
       create: () => this.#createControl(host),
       joined: (controlReplica) => this.#saveIdentity({ ...this.#identity, controlReplica }),
       left: () => this.#mapChanged(),
@@ -564,7 +568,7 @@ class NodeProcess implements StorageNode {
   #mapChanged(): void {
     if (this.#opened === undefined) return;
     const { control, replicas, housekeeping } = this.#opened;
-    saveMap(this.#deps.files, this.#follower.map());
+    this.#storedMap.saveSoon();
     this.#versions.noteNodes(this.#follower.nodes());
     control.follow();
     replicas.reconcile(this.#follower);
@@ -721,7 +725,7 @@ class NodeProcess implements StorageNode {
     this.#opened?.scrubber.stop();
     this.#connection.stop();
     this.#opened?.control.current()?.close();
-    const close = (): void => this.#transport.close(done);
+    const close = (): void => this.#transport.close(() => this.#storedMap.whenIdle(done));
     if (this.#opened === undefined) close();
     else this.#opened.host.stop(close);
   }

@@ -15,6 +15,7 @@ test("a replica of the control plane that is being destroyed is not opened again
     logStore: { group: () => held, wasRemoved: (_: number, replica: number) => removed.includes(replica) },
     follower: { group: () => ({ partition: 0, voters, learners: [], bootstrap: [], configEpoch: 1 }) },
     founders: [1, 2, 3],
+    flushMap() {},
     identity: () => ({ number: 2, foundedWith: {}, controlReplica: 0 }),
     create: () => ({
       open({ recovered, replica }: { recovered: boolean; replica: number }, done: () => void) {
@@ -51,6 +52,7 @@ test("a replica of the control plane that a crash kept from being noted is noted
       logStore: { group: () => ({ replica: 4098 }) },
       follower: { group: () => undefined },
       founders: [1, 2, 3],
+      flushMap() {},
       identity: () => ({ number: 2, foundedWith: {}, controlReplica }),
       create: () => ({ open() {} }),
       joined: (replica: number) => void joined.push(replica),

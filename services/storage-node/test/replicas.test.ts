@@ -37,6 +37,8 @@ class Bench {
   readonly inLog = new Map<number, number>();
   readonly #deferred: (() => void)[] = [];
 
+  readonly steps: string[] = [];
+
   /** A run of the process with this record in the map. */
   run(record: PartitionRecord): void {
     const clock = { now: () => 0, wallNow: () => 0, defer: (callback: () => void) => void this.#deferred.push(callback) };
@@ -44,12 +46,14 @@ class Bench {
       clock,
       host: {
         createGroup: ({ replica }: { replica: number }, done: () => void) => {
+          this.steps.push("create");
           this.created.push(replica);
           this.inLog.set(group, replica);
           this.#deferred.push(done);
         },
         openGroup: () => {},
         destroyGroup: (id: number, done: () => void) => {
+          this.steps.push("destroy");
           this.inLog.delete(id);
           this.#deferred.push(done);
         },
@@ -68,6 +72,7 @@ class Bench {
       node: () => node,
       findTable: () => undefined,
       changed: () => {},
+      flushMap: () => void this.steps.push("flush"),
     } as unknown as ReplicasDeps;
     const replicas = createReplicas(deps);
     replicas.openRecovered();
@@ -99,6 +104,15 @@ test("a destroyed replica that log damage brings back is destroyed again and blo
   const successor = replicaIdOf(2, node);
   bench.run(recordOf(2, [successor, ...founders.slice(1)]));
   assert.deepEqual(bench.created, [successor]);
+});
+
+test("the map is made durable before a replica is destroyed or created, and not otherwise", () => {
+  const bench = new Bench();
+  bench.inLog.set(group, founders[0] as number);
+  const record = recordOf(2, [replicaIdOf(2, node), ...founders.slice(1)]);
+  bench.run(record);
+  bench.run(record);
+  assert.deepEqual(bench.steps, ["flush", "destroy", "flush", "create"]);
 });
 
 /** The list as it is between the decision to create a replica and the note that it is there. */
@@ -146,6 +160,7 @@ class SplitBench {
   destroys = true;
   saved: readonly { readonly partition: number; readonly range?: object }[] = [];
   readonly replicas = createReplicas({
+    flushMap: () => {},
     clock: this.clock, engine: this.engine, log: silentLogger, node: () => node, findTable: () => undefined,
     indexes: { locate: () => undefined, deliver: () => {} },
     changed: () => {},

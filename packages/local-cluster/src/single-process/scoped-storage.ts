@@ -63,6 +63,18 @@ export function filesWithin(scope: ProcessScope, files: Files): Files {
     rewrite: (name, offset) => alive().rewrite(name, offset),
     remove: (name) => alive().remove(name),
     writeAtomically: (name, content) => alive().writeAtomically(name, content),
+    writeInBackground(name, content, done) {
+      const running = alive();
+      // The node's successor must not start while this write can still replace the file.
+      let written: () => void;
+      const writing = new Promise<void>((resolve) => (written = resolve));
+      const unsubscribe = scope.onEnd(() => writing);
+      running.writeInBackground(name, content, (error) => {
+        written();
+        unsubscribe();
+        scope.run(() => done(error));
+      });
+    },
     readWhole: (name) => alive().readWhole(name),
   };
 }

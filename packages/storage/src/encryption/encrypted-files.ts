@@ -48,6 +48,8 @@ export function encryptFiles(files: Files, { dataKey, random, onFatal }: FileEnc
     remove: (name) => files.remove(storedName(name)),
     writeAtomically: (name, content) =>
       files.writeAtomically(name, seal(content, { key: dataKey, label: name }, random)),
+    writeInBackground: (name, content, done) =>
+      files.writeInBackground(name, seal(content, { key: dataKey, label: name }, random), done),
     readWhole(name) {
       const stored = files.readWhole(name);
       const content = stored && unseal(stored, { key: dataKey, label: name });

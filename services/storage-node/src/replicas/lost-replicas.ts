@@ -18,6 +18,8 @@ export interface LostReplicasParts {
   readonly held: HeldReplicas;
   readonly list: ReplicaList;
   open(descriptor: PartitionDescriptor, range: RangeVersion | undefined): Partition;
+  /** Makes the cluster map durable. */
+  flushMap(): void;
   /** Called when nothing of a lost replica is left, so that its successor may be created. */
   settled(group: number): void;
 }
@@ -62,6 +64,7 @@ export class LostReplicas {
     const remains = open(descriptor, range);
     for (const other of held.partitions.values()) remains.noteChild(other.descriptor);
     if (held.isHeldByAnother(remains.descriptor)) return;
+    this.#parts.flushMap();
     this.#replicaByGroup.delete(group);
     held.busy.add(group);
     held.leaving.set(group, remains);

@@ -29,6 +29,8 @@ export interface ReconcilerParts {
   readonly lost: LostReplicas;
   /** This node's number. */
   node(): number;
+  /** Makes the cluster map durable, before a replica is created or destroyed because of it. */
+  flushMap(): void;
   findTable(tableOrIndexId: number): TableDefinition | undefined;
   open(descriptor: PartitionDescriptor): Partition;
   /** Deletes the pending children of a destroyed replica. */
@@ -66,6 +68,7 @@ export class Reconciler {
         && !lost.has(group) && !held.isHeldByAnother(partition),
     );
     if (missing.length === 0) return;
+    this.#parts.flushMap();
     for (const { partition } of missing) list.put(descriptorOf(partition, findTable));
     list.save();
     for (const wanted of missing) this.#create(wanted);
@@ -105,6 +108,7 @@ export class Reconciler {
 
   #destroy(group: number): void {
     const { host, log, held, list, abandonChildren } = this.#parts;
+    this.#parts.flushMap();
     const replica = held.partitions.get(group);
     held.busy.add(group);
     log.info("destroying a replica", { partition: group });

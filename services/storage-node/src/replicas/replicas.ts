@@ -32,6 +32,8 @@ export interface ReplicasDeps extends Omit<PartitionDeps, "childCreated" | "rang
   readonly files: Files;
   readonly logStore: LogStore;
   readonly node: () => number;
+  /** Makes the cluster map durable, before a replica is created or destroyed because of it. */
+  flushMap(): void;
   /** Called before a split creates the replica of its new partition. */
   readonly noteSplit?: (split: { readonly parent: number; readonly child: number }) => void;
 }

@@ -12,6 +12,8 @@ import {
 export const unfinishedFolder = ".azimuth-unfinished";
 /** No write takes this long, so an older temporary file was left by a crash. */
 const leftoverMs = 86_400_000;
+/** A large object is synced in steps, because flushing gigabytes at once stalls the Raft logs on the same disk. */
+const unsyncedBytesMax = 16 << 20;
 /** The files that macOS and Windows add to a folder by themselves. They are not listed as objects. */
 const systemFile = /^(\.DS_Store|\._.+|__MACOSX|Thumbs\.db|desktop\.ini)$/i;
 const isWindows = process.platform === "win32";
@@ -81,7 +83,14 @@ export function createRealFolderStore(folder: string): ObjectStore {
 async function writeSynced(path: string, content: Content): Promise<void> {
   const file = await disk.open(path, "wx");
   try {
-    for await (const chunk of chunksOf(content)) await file.writeFile(chunk);
+    let unsyncedBytes = 0;
+    for await (const chunk of chunksOf(content)) {
+      await file.writeFile(chunk);
+      unsyncedBytes += chunk.length;
+      if (unsyncedBytes < unsyncedBytesMax) continue;
+      await file.datasync();
+      unsyncedBytes = 0;
+    }
     await file.sync();
   } finally {
     await file.close();

@@ -1,6 +1,7 @@
 // Runs the conformance suite on each object store, and tests the behaviour specific to one.
 import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, utimesSync, writeFileSync } from "node:fs";
+import { open as openFile, type FileHandle } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
@@ -41,6 +42,23 @@ test("the files that a file manager adds to a folder are not objects", async (co
   context.after(() => rmSync(folder, { recursive: true }));
   for (const name of [".DS_Store", "._items.csv", "Thumbs.db", "desktop.ini", ".own", "items.csv"]) writeFileSync(join(folder, name), "x");
   assert.deepEqual(await keysOf(createRealFolderStore(folder)), [".own", "items.csv"]);
+});
+
+test("a folder syncs a large object every 16 MB", async (context) => {
+  const folder = newFolder();
+  context.after(() => rmSync(folder, { recursive: true }));
+  const sample = await openFile(join(folder, "sample"), "w");
+  await sample.close();
+  const handles = Object.getPrototypeOf(sample) as FileHandle;
+  let megabytes = 0;
+  const syncedAt: number[] = [];
+  context.mock.method(handles, "writeFile", async () => void megabytes++);
+  context.mock.method(handles, "datasync", async () => void syncedAt.push(megabytes));
+  const chunk = new Uint8Array(1 << 20);
+  await createRealFolderStore(folder).put("large", (async function* () {
+    for (let count = 0; count < 40; count++) yield chunk;
+  })());
+  assert.deepEqual(syncedAt, [16, 32]);
 });
 
 test("an S3 endpoint's error is reported with its own message", async () => {

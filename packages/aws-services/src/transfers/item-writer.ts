@@ -17,8 +17,8 @@ export interface ItemWriterDeps {
   readonly random: Random;
   readonly dispatcher: Dispatcher;
   readonly parseContext: Omit<ParseContext, "findTable">;
-  /** Throws if writing must stop. */
-  check(): void;
+  /** Resolves when writing may continue, and rejects if it must stop. */
+  check(): Promise<void>;
 }
 
 const writesAtOnceMax = 100;
@@ -73,7 +73,7 @@ export class ItemWriter {
     const { clock, random, dispatcher } = this.#deps;
     const waitUntil = clock.now() + retryForMs;
     for (;;) {
-      this.#deps.check();
+      await this.#deps.check();
       const result = await promised<DispatchResult>((done) => dispatcher.write(command, {
         trace: "import", deadline: clock.now() + deadlineMs, requestToken: newIdentity(random).token, firstAttempt: 0,
       }, done));

@@ -1,5 +1,7 @@
 // The lease on a job that this router runs. The job's progress is saved with each heartbeat. If no save has succeeded
-// for some time, another router may have taken the job over, so every step of the work calls `check` first.
+// for some time, another router may have taken the job over, so every step of the work awaits `check` first.
+// An expired lease is renewed by a save, whose condition fails if the job was taken over.
+import { pause } from "@azimuth/cluster/client/outcomes.ts";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { Job, JobStore, StoredJob } from "./job-store.ts";
@@ -10,6 +12,9 @@ export const beatMs = 2000;
 export const abandonedMs = 12_000;
 /** How long the holder may work after its last successful save. */
 const leaseMs = 8000;
+/** How long a save is retried while the system table is unavailable. */
+const retryMsMax = 120_000;
+const retryPauseMs = 500;
 
 /** Thrown when the lease is lost, and another router continues the job. */
 export class JobLost extends Error {}
@@ -21,7 +26,11 @@ export class LeasedJob<Kind extends Job = Job> {
   #stored: StoredJob;
   #savedAt: number;
   #saving: Promise<void> = Promise.resolve();
+  /** When the next beat was first sent, if it has been. */
+  #firstAttemptAt: number | undefined;
+  #renewal: Promise<void> | undefined;
   #isLost = false;
+  #isStopped = false;
 
   /** `stored` must have just been saved. `clock` must keep advancing while this process is paused. */
   constructor(clock: Clock, store: JobStore, stored: StoredJob) {
@@ -29,7 +38,7 @@ export class LeasedJob<Kind extends Job = Job> {
     this.#store = store;
     this.#stored = stored;
     this.#savedAt = clock.now();
-    this.#beats = clock.every(beatMs, () => void this.save(this.job).catch(() => undefined));
+    this.#beats = clock.every(beatMs, () => void this.#saveInTurn().catch(() => undefined));
   }
 
   get job(): Kind {
@@ -41,32 +50,50 @@ export class LeasedJob<Kind extends Job = Job> {
     this.#stored = { ...this.#stored, job };
   }
 
-  /** Throws JobLost if the lease is lost or has expired. */
-  check(): void {
-    if (this.#isLost || this.#clock.now() - this.#savedAt > leaseMs) throw new JobLost();
+  /** Resolves while the lease is valid, after renewing it if it has expired. Throws as `save` does. */
+  async check(): Promise<void> {
+    while (this.#isLost || this.#clock.now() - this.#savedAt > leaseMs) {
+      if (this.#isStopped) throw new JobLost();
+      this.#renewal ??= this.save(this.job).finally(() => (this.#renewal = undefined));
+      await this.#renewal;
+    }
   }
 
-  /** Saves the job now. Throws JobLost, or the error that prevented the save. */
-  save(job: Kind): Promise<void> {
+  /** Saves the job now, and retries transient errors. Throws JobLost, or the error that prevented the save. */
+  async save(job: Kind): Promise<void> {
     this.note(job);
+    for (const limit = this.#clock.now() + retryMsMax; ;) {
+      try {
+        return await this.#saveInTurn();
+      } catch (error) {
+        if (!isTransient(error) || this.#isStopped || this.#clock.now() > limit) throw error;
+      }
+      await pause(this.#clock, retryPauseMs);
+    }
+  }
+
+  /** Stops the heartbeat, and the renewal of the lease. */
+  stop(): void {
+    this.#isStopped = true;
+    this.#beats.cancel();
+  }
+
+  #saveInTurn(): Promise<void> {
     const saved = this.#saving.then(() => this.#saveNow());
     this.#saving = saved.catch(() => undefined);
     return saved;
-  }
-
-  /** Stops the heartbeat. */
-  stop(): void {
-    this.#beats.cancel();
   }
 
   async #saveNow(): Promise<void> {
     if (this.#isLost) throw new JobLost();
     const before = this.#stored;
     const next = { ...before, beat: before.beat + 1 };
-    const began = this.#clock.now();
+    // An attempt that failed may have stored this beat, and other routers then count from that time.
+    const began = this.#firstAttemptAt ??= this.#clock.now();
     if (await this.#store.save(next, before)) {
       this.#stored = { ...this.#stored, beat: next.beat };
       this.#savedAt = began;
+      this.#firstAttemptAt = undefined;
       return;
     }
     this.#isLost = true;

@@ -100,7 +100,7 @@ async function untilArchived(
   const { wish: spec, tableId, time } = held.job;
   const until = spec.changes === undefined ? time : time - 1;
   for (const limit = clock.now() + archiveWaitMs; clock.now() < limit;) {
-    held.check();
+    await held.check();
     const { table, moment, refused } = await archiveMoment({ controlClient }, spec.table, until);
     if (refused !== undefined) throw new DynamoDbException(refused.type, refused.message);
     if (table?.uuid !== tableId) {
@@ -140,9 +140,11 @@ async function openLines(
 
 async function* checked<Page>(held: LeasedJob<ExportJob>, pages: AsyncIterable<Page>): AsyncGenerator<Page> {
   for await (const page of pages) {
-    held.check();
+    await held.check();
     yield page;
   }
+  // The file gets its name after the last page.
+  await held.check();
 }
 
 async function writeManifests(

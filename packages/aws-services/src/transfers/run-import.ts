@@ -109,7 +109,7 @@ class ImportRun {
   }
 
   async #survey(source: ImportSource, key: string): Promise<CsvPlan | undefined> {
-    this.#held.check();
+    await this.#held.check();
     return failOnFileProblem(`${key}: `, () => source.survey(key));
   }
 
@@ -128,7 +128,7 @@ class ImportRun {
     try {
       for await (const row of source.rows(key, plan)) {
         if (items++ < (resumed?.items ?? 0)) continue;
-        this.#held.check();
+        await this.#held.check();
         await this.#importRow(writer, row, { key, itemIndex: items - 1 });
         // A rejected row awaits no I/O, and one line may contain any number of them.
         if (items % itemsPerTurn === 0) await this.#yieldTurn();

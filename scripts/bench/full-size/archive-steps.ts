@@ -1,7 +1,8 @@
 // The steps that use the table's archive: a backup, an export and a restore. To save disk space, the first two share
 // one archived snapshot, the export is deleted once it is verified, and the restored table replaces its source.
 import assert from "node:assert/strict";
-import { createReadStream, readdirSync, rmSync } from "node:fs";
+import { createReadStream, readdirSync } from "node:fs";
+import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { createGunzip } from "node:zlib";
@@ -36,7 +37,7 @@ export const backup: Step = {
 export const exportTable: Step = {
   space: 1.1,
   async prepare(run) {
-    deleteExports(run);
+    await deleteExports(run);
     // The export's time must not include the archiving of the table.
     if (run.state.backup?.arn.includes(`/${largeTable(run)}/`) !== true) await backup.perform(run);
     await enableRecovery(run);
@@ -58,7 +59,7 @@ export const exportTable: Step = {
     const files = readdirSync(bucketFolder, { recursive: true, encoding: "utf8" })
       .filter((name) => name.endsWith(".gz"));
     await Promise.all(files.map((name) => readExported(run, join(bucketFolder, name), (item) => verifier.see(item))));
-    deleteExports(run);
+    await deleteExports(run);
     run.notes.push(`${files.length} files: ${verifier.finish()}`);
   },
 };
@@ -67,7 +68,7 @@ export const restore: Step = {
   space: 3.3,
   async prepare(run) {
     assert.ok(run.state.backup !== undefined, "there is no backup; the step backup makes one");
-    deleteExports(run);
+    await deleteExports(run);
     await createTable(run, "Probe");
     await run.probe.moveTo("Probe");
     const table = run.state.table ?? restoredTable;
@@ -96,8 +97,8 @@ async function enableRecovery(run: Run): Promise<void> {
   await request(run, () => run.cluster.client.updateContinuousBackups(input));
 }
 
-function deleteExports({ cluster }: Run): void {
-  rmSync(join(cluster.bucketFolder, "AWSDynamoDB"), { recursive: true, force: true });
+async function deleteExports({ cluster }: Run): Promise<void> {
+  await rm(join(cluster.bucketFolder, "AWSDynamoDB"), { recursive: true, force: true });
 }
 
 function readExported({ signal }: Run, path: string, see: (item: Item) => void): Promise<void> {

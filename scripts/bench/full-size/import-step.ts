@@ -1,8 +1,7 @@
 // The step that runs `azimuth import` on a CSV file of small rows. It interrupts the command as Ctrl-C does, checks the
 // count that the command reports, continues as the command advises, and then kills the table's leader.
 import assert from "node:assert/strict";
-import { rmSync } from "node:fs";
-import { writeFile } from "node:fs/promises";
+import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Command } from "./cluster.ts";
 import { Verifier } from "./items.ts";
@@ -42,7 +41,7 @@ export const importRows: Step = {
     assert.ok(await second.exitCode === 0, `the import failed: ${second.output()}`);
   },
   async verify(run) {
-    rmSync(fileOf(run));
+    await rm(fileOf(run));
     await scanAll(run, { TableName }, rowVerifier(rowCount(run)));
     await untilReplicated(run);
   },

@@ -1,7 +1,7 @@
 // Runs one export. It waits until the table's archive (its snapshots and changes in an object store) is complete up to
 // the export time, writes the archived items partition by partition, and writes the manifests last. The files are
 // therefore a point-in-time snapshot, whatever is written meanwhile, and the export puts no load on the partitions.
-// Each completed file is saved with the job, so another router can resume with the next one.
+// Each completed file is saved with the job, with its last token, so another router can resume after it.
 import { changesBetween } from "@azimuth/archive/changes-between.ts";
 import { StoreProblem, type Buckets, type ObjectStore } from "@azimuth/archive/object-store.ts";
 import { openTableAt } from "@azimuth/archive/table-at.ts";
@@ -18,6 +18,8 @@ import {
   exportArn, exportType, sum, type ExportJob, type ExportState, type ExportSpec,
 } from "@azimuth/operations/transfers/export-job.ts";
 import { tableArn } from "@azimuth/operations/request/table-name.ts";
+import { isPast } from "@azimuth/placement/boundary.ts";
+import { nextToken, type TokenRange } from "@azimuth/placement/token.ts";
 import {
   checksum, dataFileKey, exportKey, type DataFile, type ExportFolder,
 } from "@azimuth/transfer/service-export.ts";
@@ -77,12 +79,14 @@ async function writeExport(deps: ExportDeps, held: LeasedJob<ExportJob>): Promis
   if (deps.archive === undefined) throw new StoreProblem("Unavailable", "this router was started without --archive");
   const select = selectorOf(spec, table, deps.parseContext);
   const { ranges, lines } = await openLines(deps.archive, held.job, table, select);
-  for (let number = held.job.state.files.length; number < ranges; number++) {
-    const pages = checked(held, lines(number));
+  for (const range of remainingRanges(ranges, held.job.state)) {
+    const number = held.job.state.files.length;
+    const pages = checked(held, lines(range));
     const key = dataFileKey(folder, number, spec.format === "ION" ? "ion" : "json");
     const file = await writeDataFile(bucket, key, pages);
     const { state } = held.job;
-    await held.save({ ...held.job, state: { ...state, files: [...state.files, file] } });
+    const position = { files: number + 1, lastToken: range.last };
+    await held.save({ ...held.job, state: { ...state, files: [...state.files, file], position } });
   }
   return writeManifests(deps, held.job, bucket, folder);
 }
@@ -114,28 +118,40 @@ async function untilArchived(
 
 async function openLines(
   archive: ObjectStore, { wish: spec, tableId, time }: ExportJob, table: TableDefinition, select: Select,
-): Promise<{ readonly ranges: number; lines(range: number): AsyncGenerator<readonly ExportedLine[]> }> {
+): Promise<{
+  readonly ranges: readonly TokenRange[];
+  lines(range: TokenRange): AsyncGenerator<readonly ExportedLine[]>;
+}> {
   if (spec.changes === undefined) {
     const point = pointAt(table.recovery, time);
     const { ranges, items } = await openTableAt(archive, tableId, point.time, point);
     return {
-      ranges: ranges.length,
+      ranges,
       async* lines(range) {
-        for await (const page of items(ranges[range]!)) yield select(page).map((item) => lineOf(item, spec.format));
+        for await (const page of items(range)) yield select(page).map((item) => lineOf(item, spec.format));
       },
     };
   }
   const period = { from: spec.changes.from, to: time };
   const { ranges, changes } = await changesBetween(archive, tableId, period, table.recovery);
   return {
-    ranges: ranges.length,
+    ranges,
     async* lines(range) {
-      for await (const change of changes(ranges[range]!)) {
+      for await (const change of changes(range)) {
         const line = changeLine(change, { spec, table, select });
         if (line !== undefined) yield [line];
       }
     },
   };
+}
+
+/** Returns what is left to export. The ranges differ from those of an earlier run if a split was archived since. */
+function remainingRanges(ranges: readonly TokenRange[], { files, position }: ExportState): readonly TokenRange[] {
+  if (position?.files !== files.length) return ranges.slice(files.length);
+  const next = nextToken(position.lastToken);
+  if (next === undefined) return [];
+  return ranges.filter(({ last }) => !isPast(next, last))
+    .map(({ first, last }) => ({ first: first > next ? first : next, last }));
 }
 
 async function* checked<Page>(held: LeasedJob<ExportJob>, pages: AsyncIterable<Page>): AsyncGenerator<Page> {

@@ -47,6 +47,8 @@ export interface ExportedFile {
 
 export interface ExportState extends TransferState {
   readonly files: readonly ExportedFile[];
+  /** The last token that the first `files` files cover. Releases up to 0.7 add files without updating it. */
+  readonly position?: { readonly files: number; readonly lastToken: string };
   /** The object key of manifest-summary.json, once it is written. */
   readonly manifest?: string;
 }

@@ -1,14 +1,15 @@
 // Reads from a table's archive which items changed between two points in time, with their values before and after.
 // Several changes of one item are merged into one. The changes are held in memory, so a range of tokens (partition key
 // hashes) with many is read in several passes.
-import { bytesName, toHex } from "@azimuth/foundation/bytes.ts";
+import { bytesName } from "@azimuth/foundation/bytes.ts";
 import { pointAt, timeOfDayAt, type ArchiveClock } from "@azimuth/model/archives/archive-time.ts";
 import { isPast } from "@azimuth/placement/boundary.ts";
-import { tokenInRange, type TokenRange } from "@azimuth/placement/token.ts";
+import type { TokenRange } from "@azimuth/placement/token.ts";
 import { decodeChanges, type ArchivedChange } from "./archive-format.ts";
 import { listArchive, type TableArchive } from "./archive-names.ts";
+import { changePasses, type ChangePass } from "./change-pass.ts";
 import { readWhole, StoreProblem, type ObjectStore } from "./object-store.ts";
-import { copyOf, openTableAt, passesOver } from "./table-at.ts";
+import { openTableAt, passesOver } from "./table-at.ts";
 
 export interface ItemChange {
   readonly key: Uint8Array;
@@ -17,13 +18,6 @@ export interface ItemChange {
   readonly after: Uint8Array | undefined;
   /** The time of the last change, in milliseconds since 1970. */
   readonly time: number;
-}
-
-/** Changes are ordered by the partition's epoch, which a split raises, then by log index. */
-interface LastChange extends Pick<ItemChange, "key" | "time"> {
-  readonly value: Uint8Array | undefined;
-  readonly epoch: number;
-  readonly index: number;
 }
 
 /**
@@ -52,33 +46,29 @@ export async function changesBetween(
     }
     return found;
   }
-  async function* readPass(range: TokenRange, objects: TableArchive["changes"]): AsyncGenerator<ItemChange> {
-    const last = new Map<string, LastChange>();
+  async function* readPass(pass: ChangePass, objects: TableArchive["changes"]): AsyncGenerator<ItemChange> {
     for (const { key: name, epoch, firstToken, lastToken } of objects) {
-      if (isPast(firstToken, range.last) || isPast(range.first, lastToken)) continue;
-      for (const change of await readChanges(store, name)) {
-        const { key, time, index } = change;
-        if (!isInPeriod(change) || !tokenInRange(toHex(key), range.first, range.last)) continue;
-        const known = last.get(bytesName(key));
-        const ahead = known === undefined ? 1 : epoch - known.epoch || index - known.index;
-        if (ahead > 0) last.set(bytesName(key), { ...copyOf(change), time: timeOfDayAt(clock, time), epoch, index });
-      }
+      if (isPast(firstToken, pass.tokens.last) || isPast(pass.tokens.first, lastToken)) continue;
+      for (const change of await readChanges(store, name)) if (isInPeriod(change)) pass.add(change, epoch);
     }
-    for await (const page of last.size === 0 ? [] : before.items(range)) {
+    const { latest, tokens } = pass;
+    for await (const page of latest.size === 0 ? [] : before.items(tokens)) {
       for (const { key, value } of page) {
-        const change = last.get(bytesName(key));
+        const change = latest.get(bytesName(key));
         if (change === undefined) continue;
-        last.delete(bytesName(key));
-        yield { key, before: value, after: change.value, time: change.time };
+        latest.delete(bytesName(key));
+        yield { key, before: value, after: change.value, time: timeOfDayAt(clock, change.time) };
       }
     }
-    for (const { key, value, time } of last.values()) yield { key, before: undefined, after: value, time };
+    for (const { key, value, time } of latest.values()) {
+      yield { key, before: undefined, after: value, time: timeOfDayAt(clock, time) };
+    }
   }
   return {
     ranges: after.ranges,
     async* changes(range) {
       const objects = await objectsOf(range);
-      for (const pass of passesOver(range, objects)) yield* readPass(pass, objects);
+      for (const pass of changePasses(passesOver(range, objects))) yield* readPass(pass, objects);
     },
   };
 }

@@ -6,13 +6,12 @@ import { bytesName, toHex } from "@azimuth/foundation/bytes.ts";
 import type { ArchivePoint } from "@azimuth/model/archives/archive-time.ts";
 import { endsBefore, isPast, tokenOfBoundary } from "@azimuth/placement/boundary.ts";
 import { splitTokenRange, tokenInRange, tokenToNumber, type TokenRange } from "@azimuth/placement/token.ts";
-import { decodeChanges, decodeItems, type ArchivedChange, type ArchivedItem } from "./archive-format.ts";
+import { decodeChanges, decodeItems, type ArchivedItem } from "./archive-format.ts";
 import { listArchive } from "./archive-names.ts";
+import { changePasses, passBytesMax, type ChangePass, type Version } from "./change-pass.ts";
 import { ArchiveDamage, readWhole, type ObjectStore } from "./object-store.ts";
 import { planTableAt, type RangeAt } from "./plan-table-at.ts";
 
-/** The bytes of changes read in one pass, measured as stored in the objects. */
-const changesBytesMax = 64 << 20;
 /** A page ends when it reaches either limit. */
 const itemsPerPage = 1000;
 const bytesPerPage = 1 << 20;
@@ -66,20 +65,20 @@ async function* readRange(
 ): AsyncGenerator<readonly ArchivedItem[]> {
   const resumed = after === undefined ? tokens : { ...tokens, first: max(tokens.first, tokenOf(after)) };
   if (isPast(resumed.first, resumed.last)) return;
-  for (const passTokens of passesOver(resumed, range.changes)) {
-    const changed = await changesIn(store, range, passTokens, time);
-    yield* merge(snapshotItemsIn(store, range, passTokens), changed, after);
+  for (const pass of changePasses(passesOver(resumed, range.changes))) {
+    await readPass(store, range, pass, time);
+    yield* merge(snapshotItemsIn(store, range, pass.tokens), pass.latest, after);
   }
 }
 
-/** Divides a range between tokens, so that each part's share of these objects of changes fits in memory. */
+/** Divides a range between tokens, so that each part's share of the stored bytes of these changes fits a pass. */
 export function passesOver({ first, last }: TokenRange, changes: RangeAt["changes"]): readonly TokenRange[] {
   let bytesInRange = 0;
   for (const { bytes, firstToken, lastToken } of changes) {
     const shared = countTokens({ first: max(first, firstToken), last: endsBefore(last, lastToken) ? last : lastToken });
     if (shared > 0) bytesInRange += bytes * shared / countTokens({ first: firstToken, last: lastToken });
   }
-  const parts = Math.min(Math.ceil(bytesInRange / changesBytesMax) || 1, countTokens({ first, last }));
+  const parts = Math.min(Math.ceil(bytesInRange / passBytesMax) || 1, countTokens({ first, last }));
   return splitTokenRange(tokenOfBoundary(first), tokenOfBoundary(last), parts).map((part, place) =>
     ({ first: place === 0 ? first : part.first, last: place === parts - 1 ? last : part.last }));
 }
@@ -88,35 +87,16 @@ function countTokens({ first, last }: TokenRange): number {
   return Number(tokenToNumber(last) - tokenToNumber(first)) + 1;
 }
 
-/** A version of an item. Versions are ordered by the partition's epoch, which a split raises, then by log index. */
-interface Version {
-  readonly epoch: number;
-  readonly index: number;
-  readonly key: Uint8Array;
-  readonly value: Uint8Array | undefined;
-}
-
-/** Returns the last version of each item that changed after it was archived, by key. */
-async function changesIn(
-  store: ObjectStore, { items, changes }: RangeAt, { first, last }: TokenRange, time: number,
-): Promise<ReadonlyMap<string, Version>> {
-  const latest = new Map<string, Version>();
+/** Fills a pass with the changes that came after the snapshot. */
+async function readPass(
+  store: ObjectStore, { items, changes }: RangeAt, pass: ChangePass, time: number,
+): Promise<void> {
   for (const { key: name, epoch, partition } of changes) {
     for (const change of decodeChanges(name, await read(store, name))) {
-      if (change.time > time || !tokenInRange(toHex(change.key), first, last)) continue;
-      if (partition === items.partition && change.index <= items.index) continue;
-      const keyName = bytesName(change.key);
-      const known = latest.get(keyName);
-      const ahead = known === undefined ? 1 : epoch - known.epoch || change.index - known.index;
-      if (ahead > 0) latest.set(keyName, { epoch, index: change.index, ...copyOf(change) });
+      if (change.time > time || (partition === items.partition && change.index <= items.index)) continue;
+      pass.add(change, epoch);
     }
   }
-  return latest;
-}
-
-/** Copies a change out of its object, all of which a view would keep in memory. */
-export function copyOf({ key, value }: ArchivedChange): Pick<ArchivedChange, "key" | "value"> {
-  return { key: Buffer.from(key), value: value && Buffer.from(value) };
 }
 
 /** Yields the snapshot's items in this token range. A snapshot is stored as several objects, its `pieces`. */

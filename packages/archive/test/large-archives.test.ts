@@ -74,3 +74,27 @@ test("changes for two passes are read once by an export of an earlier period, an
   for await (const page of table.items({ first: firstToken, last: "7fffffffffffffff" })) items += page.length;
   assert.deepEqual([items, reads], [128, 2]);
 });
+
+test("small changes of one partition key are read in passes that fit in memory, and each once", async () => {
+  const count = 220_000;
+  const store = await archiveOf({ items: 1, changes: 0 });
+  const large = changesKey("t", { ...range, after: 2, through: 1000, settled: 10 });
+  await store.put(large, encodeChanges(Array.from({ length: count }, (_, number) => {
+    const key = Buffer.alloc(12, 7);
+    key.writeUInt32BE((number * 7919) % count, 8);
+    return { key, value: key, index: 3, time: 5 };
+  })));
+  let reads = 0;
+  const counting: ObjectStore = { ...store, get(key) {
+    if (key === large) reads++;
+    return store.get(key);
+  } };
+  const [, ...items] = (await pagesOf(await openTableAt(counting, "t", 9))).flat();
+  assert.deepEqual([items.length, reads], [count, 2]);
+  assert.ok(items.every(({ key }, number) => Buffer.from(key).readUInt32BE(8) === number));
+  const { changes } = await changesBetween(counting, "t", { from: 3, to: 9 });
+  let found = 0;
+  for await (const { before } of changes(everything)) if (before === undefined) found++;
+  // One more read finds the objects of the period.
+  assert.deepEqual([found, reads], [count, 5]);
+});

@@ -51,8 +51,8 @@ const some: readonly Mutation[] = [
   {
     name: "restore a table without the changes at exactly the restore time",
     file: `${archive}/table-at.ts`,
-    from: "      if (change.time > time || !tokenInRange(toHex(change.key), first, last)) continue;",
-    to: "      if (change.time >= time || !tokenInRange(toHex(change.key), first, last)) continue;",
+    from: "if (change.time > time || ",
+    to: "if (change.time >= time || ",
   },
   {
     name: "restore a table despite a gap in its changes",

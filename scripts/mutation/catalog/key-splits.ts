@@ -58,9 +58,9 @@ export const mutationsOfKeySplits: readonly Mutation[] = [
   },
   {
     name: "within a key: a restore selects changes by their token",
-    file: "packages/archive/src/table-at.ts",
-    from: "!tokenInRange(toHex(change.key), first, last)",
-    to: "!tokenInRange(tokenOf(change.key), first, last)",
+    file: "packages/archive/src/change-pass.ts",
+    from: "!tokenInRange(toHex(key), ",
+    to: "!tokenInRange(toHex(key.subarray(0, 8)), ",
     scenario,
   },
   {

@@ -7,8 +7,8 @@ const some: readonly Mutation[] = [
   {
     name: "leave the first partition out of an export",
     file: `${transfers}/run-export.ts`,
-    from: "let number = held.job.state.files.length;",
-    to: "let number = held.job.state.files.length + 1;",
+    from: "return ranges.slice(files.length);",
+    to: "return ranges.slice(files.length + 1);",
     judgedBy: "test/simulation/exports.test.ts",
   },
   {

@@ -92,8 +92,8 @@ export async function runTransaction(
     case "silent":
       return { kind: "unavailable", reason: begun.reason, ...(begun.cause && { cause: begun.cause }) };
     case "begun": {
-      const obstacle = deps.isAbandoned?.() === true ? abandoned : failure;
-      if (obstacle !== undefined) return cancel(deps, { ...transaction, parts: [] }, begun.run, [obstacle]);
+      const cause = deps.isAbandoned?.() === true ? abandoned : failure;
+      if (cause !== undefined) return cancel(deps, { ...transaction, parts: [] }, begun.run, [cause]);
       return prepareAndCommit(deps, transaction, begun.run);
     }
     case "committed":

@@ -43,7 +43,8 @@ test("distance is not taken for overload", async () => {
   assert.ok(shed.p50Ms! < 1.1 * unlimited.p50Ms!, `${shed.p50Ms} against ${unlimited.p50Ms} ms`);
 });
 
-for (const seed of ["1"]) {
+// In 1300200, two paused nodes resumed with seconds of reads that a busy third had served.
+for (const seed of ["1", "1300200"]) {
   test(`npm run sim -- --seed ${seed} --scenario overload`, async () => {
     const { result } = await runSimulation({ seed, scenario: "overload", loadMs: 0 });
     assert.deepEqual([...result.violations, ...result.undecided], []);

@@ -17,7 +17,7 @@ const permitOf = (expectedBytes: number) =>
   ({ expectedBytes, requeuedMs: 0, hasWaited: false, acquire: () => true, release() {}, setWaiting() {}, suspend() {}, onServed() {} });
 
 /** The nodes respond after these delays. */
-function setUp(delaysMs: readonly number[], status: string | readonly string[] = "ok") {
+function setUp(delaysMs: readonly number[], status: string | readonly string[] = "ok", silent: readonly string[] = []) {
   const clock = new ManualClock();
   const random = createSeededRandom(1);
   const sent: (RequestMessage & { to: string; at: number })[] = [];
@@ -34,7 +34,9 @@ function setUp(delaysMs: readonly number[], status: string | readonly string[] =
     table: () => undefined, node: (node: number) => ({ name: String(node), zone: `az-${node}` }),
     partitionFor: () => record, group: () => record,
   } as never;
-  const dispatcher = createDispatcher({ clock, random, requester, follower, zone: "az-1", refreshMap: (done) => done() });
+  const dispatcher = createDispatcher({
+    clock, random, requester, follower, zone: "az-1", refreshMap: (done) => done(), isSilent: (name) => silent.includes(name),
+  });
   const results: DispatchResult[] = [];
   const context = { trace: "", deadline: clock.now() + 5000, requestToken: new Uint8Array(16), firstAttempt: 0 };
   return {
@@ -107,4 +109,13 @@ test("a command that the nodes shed is throttled", () => {
   cluster.write();
   cluster.clock.advance(6000);
   assert.deepEqual(cluster.results.map((result) => result.kind !== "ok" && failureOf(result).type), Array(2).fill("ThrottlingException"));
+});
+
+test("a read that waits for a busy replica goes to the silent ones only in its second round", () => {
+  for (const [busyMs, nodes] of [[800, ["1"]], [60_000, ["1", "1", "2"]]] as const) {
+    const cluster = setUp([busyMs, 10, 10], "ok", ["2", "3"]);
+    cluster.read();
+    cluster.clock.advance(5000);
+    assert.deepEqual([cluster.sent.map(({ to }) => to), cluster.results.map(({ kind }) => kind)], [nodes, ["ok"]]);
+  }
 });

@@ -279,12 +279,25 @@ class Delivery implements GatedCommand {
       this.#turn++;
       return this.#refreshThenRetry();
     }
+    if (this.#shouldSkip(node, partition)) {
+      this.#turn++;
+      return this.#attemptAfter(replicaTimeouts.silenceMs);
+    }
     if (this.#timedOutAt.length > 0 && !this.#budget.take({ node, tableId: partition.tableId }, this.#retryTokens())) {
       this.#turn++;
       return this.#attemptAfterPause();
     }
     this.#send(partition, node, name, remaining);
   };
+
+  /**
+   * Returns whether a read's first round of the replicas omits a silent node, because a busy one may still respond. A
+   * paused node would execute all such reads when it resumes.
+   */
+  #shouldSkip(node: number, { voters }: PartitionRecord): boolean {
+    return !this.#atLeader && this.#turn < voters.length
+      && this.#timedOutAt.some((each) => !this.#choice.isSilent(each)) && this.#choice.isSilent(node);
+  }
 
   isDue(): boolean {
     const mayFallBack = this.#atLeader && !this.#payload.atLeader && !this.#isLeaderSought(this.#partition!);
@@ -467,7 +480,7 @@ class Delivery implements GatedCommand {
     this.#context.onRetry?.();
     this.#gate?.pause();
     this.#endOutage();
-    this.#deps.clock.after(Math.min(lockedPauseMs, Math.max(0, this.#context.deadline - this.#now())), this.attempt);
+    this.#attemptAfter(lockedPauseMs);
   }
 
   #succeed({ partition, lastToken }: PartitionRecord, node: string, response: Response): void {
@@ -566,6 +579,10 @@ class Delivery implements GatedCommand {
     const { clock, random } = this.#deps;
     const factor = this.#isBatch ? 1 : costOf(this.#payload.body.length) * (0.5 + random.next());
     clock.after(factor * pauseMs, this.attempt);
+  }
+
+  #attemptAfter(delayMs: number): void {
+    this.#deps.clock.after(Math.min(delayMs, Math.max(0, this.#context.deadline - this.#now())), this.attempt);
   }
 
   #giveUp(): void {

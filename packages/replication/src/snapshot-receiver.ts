@@ -33,6 +33,9 @@ import { isPlausible } from "./plausible.ts";
 import { checksumOf, decodeSnapshotHeader } from "./snapshot-codec.ts";
 import { SnapshotProgress } from "./healing/snapshot-progress.ts";
 
+/** The pause that a live sender may make between two chunks, because all its transfers share one rate limit. */
+const chunkGapMsMax = 1000;
+
 interface Receiving {
   readonly group: Group;
   readonly header: SnapshotChunkMessage;
@@ -155,7 +158,7 @@ export class SnapshotReceiver {
 
   /** A transfer gives way if its sender has begun another, or has been silent for longer than it is worth. */
   #mayReplace({ installing, header, progress }: Receiving, message: SnapshotChunkMessage): boolean {
-    const worthMs = Math.min(progress.activeMs, this.#context.limits.snapshotTimeoutMs);
+    const worthMs = Math.min(Math.max(progress.activeMs, chunkGapMsMax), this.#context.limits.snapshotTimeoutMs);
     return !installing && (message.from === header.from || progress.silentMs > worthMs);
   }
 

@@ -295,8 +295,12 @@ class Delivery implements GatedCommand {
    * paused node would execute all such reads when it resumes.
    */
   #shouldSkip(node: number, { voters }: PartitionRecord): boolean {
-    return !this.#atLeader && this.#turn < voters.length
-      && this.#timedOutAt.some((each) => !this.#choice.isSilent(each)) && this.#choice.isSilent(node);
+    return this.#turn < voters.length && this.#awaitsSlowReplica() && this.#choice.isSilent(node);
+  }
+
+  /** Returns whether a read has timed out at a replica that is reachable, and whose late response would be used. */
+  #awaitsSlowReplica(): boolean {
+    return !this.#atLeader && this.#timedOutAt.some((node) => !this.#choice.isSilent(node));
   }
 
   isDue(): boolean {
@@ -571,7 +575,7 @@ class Delivery implements GatedCommand {
     this.#context.onRetry?.();
     if (this.#partition === undefined) return this.#context.permit?.suspend();
     const hasOtherReplica = !this.#atLeader && this.#turn < this.#partition.voters.length;
-    if (!hasOtherReplica) this.#gate?.failed(this.#outageKey(), this.#retryCauses);
+    if (!hasOtherReplica && !this.#awaitsSlowReplica()) this.#gate?.failed(this.#outageKey(), this.#retryCauses);
   }
 
   #attemptAfterPause(): void {

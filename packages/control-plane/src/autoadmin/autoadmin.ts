@@ -63,6 +63,7 @@ interface Memory extends Observations {
   lastBusyAt: number;
   missingSince: Map<number, Map<number, number>>;
   readonly reports: Map<number, ReceivedReport>;
+  joinedAtByNode?: ReadonlyMap<number, number>;
   readonly lastTransferByGroup: Map<number, number>;
   readonly loads: LeaderLoads;
   readonly archiveClocks: ArchiveClockWatch;
@@ -109,6 +110,7 @@ export function createAutoadmin(deps: AutoadminDeps, options: AutoadminOptions):
       // Its own commands change what the next plan should see: wait for them.
       if (commandsInFlight > 0) return;
       const now = deps.clock.now();
+      memory.joinedAtByNode = noteJoined(state, memory, now);
       memory.missingSince = noteMissing(viewCluster(state, memory, options, now));
       const view = viewCluster(state, memory, options, now, wallNow());
       if (isBusy(view)) memory.lastBusyAt = now;
@@ -150,6 +152,12 @@ export function createAutoadmin(deps: AutoadminDeps, options: AutoadminOptions):
       return { ...total(tableReports), ...(Object.keys(indexes).length === 0 ? {} : { indexes }) };
     },
   };
+}
+
+/** The nodes of a leadership's first plan count from its start. */
+function noteJoined({ nodes }: ControlState, memory: Memory, now: number): ReadonlyMap<number, number> {
+  const { joinedAtByNode: known, leadingSince } = memory;
+  return new Map([...nodes.keys()].map((node) => [node, known === undefined ? leadingSince : known.get(node) ?? now]));
 }
 
 function total(

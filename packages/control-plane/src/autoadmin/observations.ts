@@ -73,6 +73,8 @@ export interface Observations {
   /** When this leadership began. Nodes that have not reported since count as silent from then. */
   readonly leadingSince: number;
   readonly reports: ReadonlyMap<number, ReceivedReport>;
+  /** When this leadership first saw each node. The time before a node joined does not count towards its death. */
+  readonly joinedAtByNode?: ReadonlyMap<number, number>;
   /** Replicas that a live node should have and does not report, with the time this was first seen. */
   readonly missingSince: ReadonlyMap<number, ReadonlyMap<number, number>>;
   readonly lastTransferByGroup: ReadonlyMap<number, number>;
@@ -134,7 +136,8 @@ export function viewCluster(
       const record = state.nodes.get(node);
       // A node that founded the control plane has replicas before it has registered.
       if (record === undefined) return silence(node) >= options.nodeDeadAfterMs;
-      return record.retired === true || silence(node) >= options.nodeDeadAfterMs;
+      const memberMs = now - (observations.joinedAtByNode?.get(node) ?? -Infinity);
+      return record.retired === true || Math.min(silence(node), memberMs) >= options.nodeDeadAfterMs;
     },
     rankOf(node) {
       if (isSilent(node)) return healthRanks.stalled;

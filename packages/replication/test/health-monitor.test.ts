@@ -62,3 +62,19 @@ test("an idle node is not degraded after a stall of all disks, although its peer
   runUntil(20_000, 0);
   assert.deepEqual(changes, []);
 });
+
+test("a node that lost its disk is told the same under its old and its new number", () => {
+  const peers = new Set([2, 4]);
+  const monitor = new HealthMonitor({
+    clock: { now: () => 0 } as Clock, limits: defaultReplicationLimits, peers: () => peers, probeDisk: () => {},
+    listener: { zone: "1", zoneOf: String, changed() {}, suspectLink() {}, successorOf: (node) => successors.get(node) },
+  });
+  const successors = new Map<number, number>();
+  for (let tick = 0; tick < 400; tick++) {
+    if (tick % 200 < 20) monitor.received(2, { sentAt: 0, echo: 0, syncMs: 2, roundTripMs: 1, ...healthy });
+    monitor.tick(0);
+  }
+  assert.equal(monitor.sampleFor(2)!.isReceiverUnstable, true);
+  successors.set(2, 4);
+  assert.equal(monitor.sampleFor(2)!.isReceiverUnstable, false);
+});

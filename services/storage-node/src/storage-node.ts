@@ -406,6 +406,11 @@ class NodeProcess implements StorageNode {
     const { name, zone } = this.#config;
     return {
       zone, zoneOf: (node) => this.#follower.node(node)?.zone,
+      successorOf: (node) => {
+        const old = this.#follower.node(node);
+        if (old?.retired !== true) return undefined;
+        return [...this.#follower.nodes()].find((each) => each.name === old.name && !each.retired)?.number;
+      },
       suspectLink: (node) => {
         const peer = this.#names.nameOf(node);
         if (peer !== undefined) relays.suspect(peer);

@@ -22,6 +22,8 @@ import { SyncMeter } from "./sync-meter.ts";
 export interface HealthListener {
   readonly zone: string;
   zoneOf(node: number): string | undefined;
+  /** Returns the new number of a node that lost its disk. That process gets the samples for its old number too. */
+  successorOf?(node: number): number | undefined;
   /** Called when this node becomes degraded, has another cause, or recovers. */
   changed(degradation: Degradation | undefined): void;
   /** Called when most peers begin or cease to find this node repeatedly absent. */
@@ -130,7 +132,7 @@ export class HealthMonitor {
       suspectsDisk: this.#suspectsDisk,
       isDegraded: this.degradation !== undefined,
       rank: this.rank,
-      isReceiverUnstable: this.#absences.isUnstable(node),
+      isReceiverUnstable: this.#absences.isUnstable(this.#deps.listener.successorOf?.(node) ?? node),
     };
   }
 

@@ -117,7 +117,7 @@ export function degradationReason({ cause, ms, peersMs }: Degradation): string {
 function moveText(facts: Facts<"move">): string {
   const { from, to, cause } = facts;
   const change = from === null ? `was added on ${to}` : to === null ? `was removed from ${from}`
-    : `moved from ${from} to ${to}`;
+    : from === to ? `was rebuilt on ${to}` : `moved from ${from} to ${to}`;
   const reason = {
     "node-lost": `${from} stayed down or lost its disk`,
     damaged: "it was damaged or missing",

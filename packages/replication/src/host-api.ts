@@ -64,6 +64,8 @@ export type Healing =
   | {
     readonly source: "snapshot"; readonly copiedBytes: number; readonly totalBytes: number | null;
     readonly remainingMs: number | null;
+    /** Set if the total and the time are lower bounds, because the state has records of an unknown size. */
+    readonly isLowerBound?: true;
   }
   | { readonly source: "log"; readonly remainingEntries: number; readonly remainingMs: number | null };
 

@@ -152,9 +152,11 @@ export function nodeStatus(parts: {
     const { config: membership, ...rest } = status;
     const partition = replicas?.get(group);
     const descriptor = partition?.descriptor;
+    const hasStream = descriptor !== undefined && follower.table(descriptor.tableId)?.streams?.[0] !== undefined;
     return [
       {
         ...rest,
+        ...(hasStream && rest.healing?.source === "snapshot" && { healing: { ...rest.healing, isLowerBound: true } }),
         voters: membership.voters,
         learners: membership.learners,
         table: descriptor === undefined ? undefined : nameOf(follower, descriptor.tableId),

@@ -16,15 +16,17 @@ export function healingIn(report: unknown): HealingView | undefined {
   const healing = fieldOf(report, "healing");
   const source = stringAt(healing, "source");
   const remainingMs = numberAt(healing, "remainingMs");
-  const left = remainingMs === null ? "" : `, about ${timeLeftText(remainingMs)} left`;
+  const isLowerBound = fieldOf(healing, "isLowerBound") === true;
+  const left = remainingMs === null ? "" : `, ${isLowerBound ? "at least" : "about"} ${timeLeftText(remainingMs)} left`;
   if (source === "log") {
     const remainingEntries = numberAt(healing, "remainingEntries") ?? 0;
     return { source, remainingEntries, remainingMs, text: `catching up, ${remainingEntries} behind${left}` };
   }
   if (source !== "snapshot") return undefined;
   const [copiedBytes, totalBytes] = [numberAt(healing, "copiedBytes") ?? 0, numberAt(healing, "totalBytes")];
-  const text = `copied ${bytesText(copiedBytes)}${totalBytes === null ? "" : ` of ${bytesText(totalBytes)}`}${left}`;
-  return { source, copiedBytes, totalBytes, remainingMs, text };
+  const total = totalBytes === null ? "" : ` of ${isLowerBound ? "at least " : ""}${bytesText(totalBytes)}`;
+  const text = `copied ${bytesText(copiedBytes)}${total}${left}`;
+  return { source, copiedBytes, totalBytes, remainingMs, ...(isLowerBound && { isLowerBound }), text };
 }
 
 function timeLeftText(ms: number): string {

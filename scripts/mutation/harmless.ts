@@ -453,8 +453,8 @@ export const harmlessMutations: readonly HarmlessMutation[] = [
   },
   {
     file: "packages/control-plane/src/autoadmin/observations.ts",
-    from: "return record.retired === true || silence(node) >= options.nodeDeadAfterMs;",
-    to: "return record.retired === true || silence(node) > options.nodeDeadAfterMs;",
+    from: "return record.retired === true || Math.min(silence(node), memberMs) >= options.nodeDeadAfterMs;",
+    to: "return record.retired === true || Math.min(silence(node), memberMs) > options.nodeDeadAfterMs;",
     reason: "Declaring a node lost one millisecond earlier or later is not observable.",
   },
   {

@@ -408,8 +408,7 @@ class NodeProcess implements StorageNode {
       zone, zoneOf: (node) => this.#follower.node(node)?.zone,
       successorOf: (node) => {
         const old = this.#follower.node(node);
-        if (old?.retired !== true) return undefined;
-        return [...this.#follower.nodes()].find((each) => each.name === old.name && !each.retired)?.number;
+        return old?.retired === true ? this.#follower.nodeByName(old.name)?.number : undefined;
       },
       suspectLink: (node) => {
         const peer = this.#names.nameOf(node);

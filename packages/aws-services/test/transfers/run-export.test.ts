@@ -9,8 +9,8 @@ import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
 import { parseItem } from "@azimuth/model/attribute-json.ts";
 import { encodeItem } from "@azimuth/model/item-codec.ts";
 import type { ExportJob, ExportState } from "@azimuth/operations/transfers/export-job.ts";
-import type { LeasedJob } from "../src/transfers/leased-job.ts";
-import { runExport, type ExportDeps } from "../src/transfers/run-export.ts";
+import type { LeasedJob } from "../../src/transfers/leased-job.ts";
+import { runExport, type ExportDeps } from "../../src/transfers/run-export.ts";
 
 const lastOf = (digit: string): string => digit.padEnd(16, "f");
 
@@ -32,9 +32,9 @@ async function resume(partitions: readonly string[], saved: Partial<ExportState>
     clock: new ManualClock(), log: silentLogger, archive, buckets: { open: createMemoryObjectStore }, parseContext: {},
     controlClient: { send: (_command: object, _options: object, done: (result: object) => void) => done({ status: "ok", outcome }) },
   } as unknown as ExportDeps;
-  const wish = { table: "Table", bucket: "bucket", format: "DYNAMODB_JSON" };
+  const spec = { table: "Table", bucket: "bucket", format: "DYNAMODB_JSON" };
   const held = {
-    job: { id: "job", startedAt: 0, tableId: "t", time: 5, wish, state: saved } as ExportJob,
+    job: { id: "job", startedAt: 0, tableId: "t", time: 5, wish: spec, state: saved } as ExportJob,
     check: async () => {},
     save: async (job: ExportJob) => void (held.job = job),
   };

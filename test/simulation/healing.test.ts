@@ -6,7 +6,8 @@ import { startFaultyCluster } from "./faulty-cluster.ts";
 
 // With seed 4 a leader is elected again, and gets the responses to the appends of its earlier term.
 // With 1301168 the leader changes between the first two chunks of a copy.
-for (const seed of ["1", "2", "3", "4", "5", "6", "1301168"]) {
+// With 1303104 a new leader gets the rejection of its probe after it has begun to send the backlog.
+for (const seed of ["1", "2", "3", "4", "5", "6", "1301168", "1303104"]) {
   test(`npm run sim -- --seed ${seed} --scenario healing`, async () => {
     const { result } = await runSimulation({ seed, scenario: "healing", loadMs: 0 });
     assert.deepEqual([...result.violations, ...result.undecided], []);

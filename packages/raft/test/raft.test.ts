@@ -277,7 +277,7 @@ test("a rejection that is older than the last probe does not move it", () => {
   progress.sent(3, 10, 3);
   for (const known of [0, 2, 3]) assert.equal(progress.maybeRetreat(known, 0), false, "it has that entry by now");
   assert.equal(progress.next, 7);
-  assert.equal(progress.maybeRetreat(4, 0), true);
+  assert.equal(progress.maybeRetreat(6, 0), true);
   assert.equal(progress.next, 4);
 });
 

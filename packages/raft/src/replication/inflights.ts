@@ -31,6 +31,11 @@ export class Inflights {
     return this.#appends.length >= this.#countMax || this.#bytes >= this.#bytesMax;
   }
 
+  /** Returns whether one of the appends has this last index. */
+  endsAt(index: number): boolean {
+    return this.#appends.some(({ lastIndex }) => lastIndex === index);
+  }
+
   add(lastIndex: number, bytes: number): void {
     assert(!this.full, "more appends in flight than allowed");
     this.#appends.push({ lastIndex, bytes });

@@ -142,7 +142,8 @@ export class Progress {
   /** The replica rejected an append whose previous index was `rejected`. Returns false for a stale response. */
   maybeRetreat(rejected: number, matchHint: number): boolean {
     if (this.state === "replicate") {
-      if (rejected <= this.match) return false;
+      // Each append of this state follows `match` or an append in flight. Other indexes are those of earlier probes.
+      if (!this.inflights.endsAt(rejected)) return false;
       this.next = this.match + 1;
     } else {
       if (this.next - 1 !== rejected) return false;

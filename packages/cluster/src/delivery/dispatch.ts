@@ -22,12 +22,13 @@ import type {
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import { decodeBody, encodeBody } from "@azimuth/rpc/body-codec.ts";
 import type { Plain } from "@azimuth/rpc/messages.ts";
-import type { Timeouts, Requester, RequestResult } from "@azimuth/rpc/requests.ts";
+import type { Requester, RequestResult } from "@azimuth/rpc/requests.ts";
 import { leaderSoughtMs, leaderTimeouts, replicaTimeouts } from "@azimuth/rpc/request-timeouts.ts";
 import type { PartitionRecord } from "../map/cluster-map.ts";
 import type { ReportedSplit } from "../map/halves.ts";
 import { addressOf, partitionAt, type Address, type Command } from "./address.ts";
 import { AttemptGate, type GatedCommand } from "./attempt-gate.ts";
+import { attemptTimeouts, type AttemptKind } from "./attempt-timeouts.ts";
 import type { LoadPermit, ShedCause } from "./load-permit.ts";
 import { outageKey, Outages } from "./outages.ts";
 import { ReplicaChoice, type ReplicaChoiceDeps } from "./replica-choice.ts";
@@ -350,7 +351,12 @@ class Delivery implements GatedCommand {
     const { requestToken, firstAttempt } = this.#context;
     const span = this.#context.span?.child("attempt", { node: name, partition: partition.partition });
     const trace = span?.propagate() ?? this.#context.trace;
-    const { silenceMs, mostMs } = this.#timeouts(node, remainingMs);
+    const { silenceMs, mostMs } = attemptTimeouts(this.#attemptKind(), {
+      remainingMs,
+      timeoutsAtNode: this.#timedOutAt.reduce((count, each) => count + Number(each === node), 0),
+      lostAttempts: this.#attempts,
+      electionTimeoutMs: this.#deps.electionTimeoutMs,
+    });
     const request = {
       method: this.#atLeader && !this.#payload.atLeader ? leaderReadMethod : this.#payload.method,
       group: partition.partition,
@@ -408,8 +414,7 @@ class Delivery implements GatedCommand {
   #endAttempt(span: Span, record: PartitionRecord, result: RequestResult): void {
     const status = result.kind === "response" ? result.status : result.kind;
     if (status === "ok") return span.end({ result: status });
-    const hasBody = result.kind === "response" && result.body.length > 0;
-    const { leader, reason } = hasBody ? decodeBody<{ leader?: number; reason?: string }>(result.body) : {};
+    const { leader, reason }: Rejection = result.kind === "response" ? rejectionIn(result.body) : {};
     const replicas = this.#replicaNames(record);
     span.end({ result: status, leader: this.#deps.follower.node(leader ?? 0)?.name, reason, replicas });
     span.sample();
@@ -420,25 +425,10 @@ class Delivery implements GatedCommand {
     return voters.map((replica) => this.#deps.follower.node(nodeOfReplica(replica))?.name).join();
   }
 
-  /** Returns the timeouts of an attempt. They double with each earlier one that has timed out at the same node. */
-  #timeouts(node: number, remainingMs: number): Timeouts {
-    const factor = this.#timedOutAt.reduce((product, each) => (each === node ? 2 * product : product), 1);
-    const limited = (ms: number): number => Math.min(remainingMs, factor * ms);
-    const mostMs = factor * leaderTimeouts.mostMs;
-    if (this.#isBatch) return { silenceMs: limited(leaderTimeouts.silenceMs), mostMs: Math.min(remainingMs, mostMs) };
-    if (this.#atLeader) return { silenceMs: limited(this.#leaderSilenceMs()), mostMs };
-    const silenceMs = limited(replicaTimeouts.silenceMs);
-    if (this.#payload.command?.kind === "range-read") return { silenceMs, mostMs };
-    return { silenceMs, mostMs: limited(replicaTimeouts.mostMs) };
-  }
-
-  /**
-   * Returns how long a leader may be silent. Its successor is elected within two election timeouts. The time doubles
-   * with each lost attempt, in case the leader is only far away or slow.
-   */
-  #leaderSilenceMs(): number {
-    const { electionTimeoutMs = Infinity } = this.#deps;
-    return Math.min(leaderTimeouts.silenceMs, 2 * electionTimeoutMs * 2 ** this.#attempts);
+  #attemptKind(): AttemptKind {
+    if (this.#isBatch) return "batch";
+    if (this.#atLeader) return "leader";
+    return this.#payload.command?.kind === "range-read" ? "replica range" : "replica item";
   }
 
   #handleResponse(partition: PartitionRecord, node: number, name: string, response: Response): void {
@@ -471,11 +461,13 @@ class Delivery implements GatedCommand {
         // Another leader could not accept it either, and disk space is not freed within seconds.
         this.#end(reasonIn(body) ?? "the disks are full");
         return this.#endOutage();
-      default:
-        this.#retryCauses.note(name, `${reasonIn(body) ?? response.status} at`);
-        if (isItemLocked(body)) return this.#awaitItem();
+      default: {
+        const { reason = response.status, isItemLocked } = rejectionIn(body);
+        this.#retryCauses.note(name, `${reason} at`);
+        if (isItemLocked === true) return this.#awaitItem();
         this.#turn++;
         return this.#pauseThenRetry();
+      }
     }
   }
 
@@ -630,8 +622,15 @@ function costOf(bytes: number): number {
   return 1 + Math.floor(bytes / bytesPerCost);
 }
 
-function isItemLocked(body: Uint8Array): boolean {
-  return body.length > 0 && decodeBody<{ readonly isItemLocked?: boolean }>(body).isItemLocked === true;
+/** The body of a response whose status is not "ok". */
+interface Rejection {
+  readonly reason?: string;
+  readonly leader?: number;
+  readonly isItemLocked?: boolean;
+}
+
+function rejectionIn(body: Uint8Array): Rejection {
+  return body.length === 0 ? {} : decodeBody<Rejection>(body);
 }
 
 /** Returns the token that a read across partitions has reached, or undefined if it cannot continue. */
@@ -641,5 +640,5 @@ export function partitionEndOf(result: DispatchResult): string | undefined {
 
 /** Returns the reason that a node gave for being unable to serve a request. */
 export function reasonIn(body: Uint8Array): string | undefined {
-  return body.length === 0 ? undefined : decodeBody<{ readonly reason?: string }>(body).reason;
+  return rejectionIn(body).reason;
 }

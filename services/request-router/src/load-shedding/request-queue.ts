@@ -66,7 +66,8 @@ export class RequestQueue {
   /** The greatest length since the queue was last empty. */
   #peakLength = 0;
   #overloadedUntil = -Infinity;
-  #endedAt = -Infinity;
+  /** When a request last ended, or an outage did. The limit is kept for `idleMs` afterwards. */
+  #activeAt = -Infinity;
   #sweepTimer: Timer | undefined;
 
   constructor(deps: RequestQueueDeps, settings: LimitSettings) {
@@ -84,13 +85,13 @@ export class RequestQueue {
 
   /** Lowers the limit to what is known to work, because the requests that waited for a partition arrive together. */
   startSlowly(): void {
-    this.#endedAt = this.#deps.clock.now();
+    this.#activeAt = this.#deps.clock.now();
     this.#limit.lowerTo(this.#inFlight);
   }
 
   /** Returns a slot if there is room. */
   tryEnter(demand: Demand): Slot | undefined {
-    if (this.#running === 0 && this.#deps.clock.now() - this.#endedAt > idleMs) this.#limit.reset();
+    if (this.#running === 0 && this.#deps.clock.now() - this.#activeAt > idleMs) this.#limit.reset();
     if (this.length === 0 && this.#inFlight < this.#limit.value) return this.#begin(demand, false);
     return this.#mayExceedLimit(demand) ? this.#begin(demand, true) : undefined;
   }
@@ -121,7 +122,7 @@ export class RequestQueue {
 
   release({ demand: { flow, commands }, weight, began, isExcess, queuedMs }: Slot): void {
     const { clock } = this.#deps;
-    const ended = this.#endedAt = clock.now();
+    const ended = this.#activeAt = clock.now();
     if (queuedMs !== undefined) {
       this.#limit.adapt({ began, ended, queuedMs, lagMs: clock.lagMs(), weight, commands, inFlight: this.#inFlight });
     }

@@ -45,7 +45,7 @@ function transactionOutcomes(): (command: WriteCommand) => Outcome {
  * Sends a request to a router whose stale map has table 1 as "users", and tables 3 and 4 as "others" and the ledger. A
  * lookup of "users" finds the table `now`, if any.
  */
-function askWithOldMap(now: TableDefinition | undefined, operation = "PutItem", document: object | string = put) {
+function askWithOldMap(now: TableDefinition | undefined, operation = "PutItem", document: object | string = put, { shedsRetries = false } = {}) {
   let known: TableDefinition | undefined = tableOf(1);
   const written: Written[] = [];
   const deadlines: number[] = [];
@@ -57,6 +57,7 @@ function askWithOldMap(now: TableDefinition | undefined, operation = "PutItem", 
       const { tableId } = command;
       deadlines.push(deadline);
       written.push({ tableId, token: Buffer.from(requestToken).toString("hex"), attempt: firstAttempt });
+      if (shedsRetries && firstAttempt > 0) return done({ kind: "unavailable", reason: "no room", cause: "overload" });
       if (tableId !== 1) return done({ kind: "ok", outcome: outcomeOf(command), answeredBy, lastToken: "f".repeat(16) });
       known = now;
       done({ kind: "gone" });
@@ -142,6 +143,12 @@ test("what a batch wrote before one of its tables turned out to be deleted is no
     assert.equal(second?.token, first?.token, "the same write");
     assert.deepEqual([first?.attempt, second?.attempt], [0, 500]);
   }
+});
+
+test("a batch whose second plan is shed is not reported as throttled, because its first has written", async () => {
+  const Statements = [{ Statement: "DELETE FROM users WHERE id = 'a'" }, { Statement: "UPDATE others SET hits = hits + 1 WHERE id = 'a'" }];
+  const { response } = askWithOldMap(tableOf(2), "BatchExecuteStatement", { Statements }, { shedsRetries: true });
+  assert.match(String((await response).body), /unknown whether this request took effect/);
 });
 
 test("a batch with an item of a deleted table is rejected after all its parts have ended", async () => {

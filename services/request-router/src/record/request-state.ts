@@ -21,6 +21,8 @@ export interface RequestState {
   plan: Plan | undefined;
   /** The writes to global tables that were applied, if any. */
   writes: RecordedWrite[] | undefined;
+  /** The places in a batch of the writes that a first plan may have applied, if it was planned again. */
+  begunPlaces: ReadonlySet<number> | undefined;
   /** The number of items that a query or scan returned. */
   returned: number | undefined;
   /** How often the request had to wait for a table, or be sent again, for example to a new leader. */
@@ -56,7 +58,7 @@ export function createRequestState(began: number): RequestState {
     began, accessKeyId: "", mentioned: [], planned: [], plan: undefined, returned: undefined, retries: 0,
     isRecognised: false, error: null, faultEffect: null, fault: undefined, isCounted: false, admitted: undefined,
     isDelayed: false, errorMessage: undefined, segment: undefined, writes: undefined, heldBy: undefined,
-    unmarked: undefined, slowedBy: undefined, bodyError: undefined, problems: undefined,
+    unmarked: undefined, slowedBy: undefined, bodyError: undefined, problems: undefined, begunPlaces: undefined,
   };
 }
 

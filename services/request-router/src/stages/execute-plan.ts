@@ -91,12 +91,15 @@ async function executeBatch(
   plan: BatchPlan,
   context: RequestContext,
 ): Promise<string> {
+  const { requestState } = context;
   const results = await Promise.all(
     plan.parts.map(({ command, place }, position) =>
       promised<DispatchResult>((done) => {
         if (command.kind === "write") {
           const requestToken = partToken(context.requestToken, place ?? position);
-          deps.dispatcher.write(command, { ...context, requestToken }, done);
+          const hasBegun = requestState.begunPlaces?.has(place ?? position) === true;
+          deps.dispatcher.write(command, { ...context, requestToken }, (result) =>
+            done(hasBegun && result.kind === "unavailable" ? { kind: "unknown", reason: result.reason } : result));
         } else {
           deps.dispatcher.read(command, command.position.token, context, done);
         }
@@ -106,7 +109,11 @@ async function executeBatch(
   for (const result of results) noted(result, context);
   const failures = results.filter((result): result is Failure => result.kind !== "ok");
   const gone = failures.find(({ kind }) => kind === "gone");
-  if (gone !== undefined && context.mayPlanAgain()) throw failureOf(gone);
+  if (gone !== undefined && context.mayPlanAgain()) {
+    requestState.begunPlaces = new Set(plan.parts.flatMap(({ place }, position) =>
+      (["ok", "unknown"].includes(results[position]!.kind) ? [place ?? position] : [])));
+    throw failureOf(gone);
+  }
   // No part is known to have succeeded, and the plan's reply could not report the cause.
   if (failures.length > 0 && failures.length === results.length && gone === undefined) {
     throw failureOf(failures.find(({ kind }) => kind === "unknown") ?? (failures[0] as Failure));

@@ -97,10 +97,7 @@ export function createTransactionRecovery(deps: RecoveryDeps): TransactionRecove
     queriedAt.set(held, clock.now());
     const lock = decodeLock(held.value);
     const force = isEarly || clock.now() - held.seenAt >= (lock.patienceMs ?? coordinatorMs);
-    const response = await queryLedger(lock, { event: "settle", run: lock.run, force });
-    if (undecided.size >= undecidedMax) undecided.clear();
-    if (response === undefined) undecided.add(lock.run);
-    else undecided.delete(lock.run);
+    const response = await settle(lock, force);
     if (response !== undefined && response.state !== "pending") {
       if (clock.now() - held.seenAt >= queryAfterMs) {
         if (response.state === "over") probe("a lock was ended whose transaction nobody had committed");
@@ -114,6 +111,15 @@ export function createTransactionRecovery(deps: RecoveryDeps): TransactionRecove
       await deps.deliver(command, clock.now() + queryTimeoutMs);
     }
     resolving.delete(held);
+  }
+
+  /** Asks the ledger about a lock's run, and remembers whether it responded. */
+  async function settle(lock: Lock, force: boolean): Promise<LedgerResponse | undefined> {
+    const response = await queryLedger(lock, { event: "settle", run: lock.run, force });
+    if (undecided.size >= undecidedMax) undecided.clear();
+    if (response === undefined) undecided.add(lock.run);
+    else undecided.delete(lock.run);
+    return response;
   }
 
   /** Returns undefined if the ledger does not respond, or this node's map does not have it yet. */
@@ -177,7 +183,7 @@ export function createTransactionRecovery(deps: RecoveryDeps): TransactionRecove
     stateOf(lock, done) {
       // A read that waited here would hold a share of its router's limit. Recovery keeps asking the ledger.
       if (undecided.has(lock.run)) return done("unknown");
-      void queryLedger(lock, { event: "settle", run: lock.run, force: false }).then((response) => {
+      void settle(lock, false).then((response) => {
         switch (response?.state) {
           case "pending":
           case "committed":

@@ -243,14 +243,29 @@ test("the oldest requests that wait for a partition are shed beyond a third of t
 
 test("the bytes that wait for a partition make room for a burst to other tables", async () => {
   const { time, send, seen, inFlight } = setUp();
+  const shed: number[] = [];
   for (let number = 0; number < 16; number++) {
     send(1, { bytes: 10 << 20 });
     await time.advance(stepMs);
     inFlight[number]!.permit.suspend();
+    inFlight[number]!.permit.setWaiting({ mayHaveHappened: false, resume() {}, shed: () => void shed.push(number) }, true);
   }
   send(1400, { bytes: 300 << 10 });
   await time.advance(stepMs);
-  assert.equal(seen.rejected, 0);
+  // The burst leaves about 100 of the 512 MB, and a suspended request counts as 30.
+  assert.deepEqual([seen.rejected, shed.length], [0, 13]);
+});
+
+test("a request that a node has only shed can still be throttled", async () => {
+  const { time, send, inFlight } = setUp();
+  send(2, { bytes: 8 << 20 });
+  await time.advance(stepMs);
+  const { permit } = inFlight.pop()!;
+  permit.onServed(0, undefined, 0);
+  permit.suspend();
+  const entered = assert.rejects(permit.enter()!, { name: "ThrottlingException" });
+  await time.advance(26_000);
+  await entered;
 });
 
 test("a request that may have had an effect is not throttled, and queues no longer than others", async () => {

@@ -440,7 +440,7 @@ class Delivery implements GatedCommand {
         return this.#succeed(partition, name, response);
       case "overloaded":
         this.#wasShed = true;
-        this.#context.permit?.onServed(response.queuedMs ?? 0, {}, 0);
+        this.#context.permit?.onServed(response.queuedMs ?? 0, undefined, 0);
         this.#retryCauses.note(name, "too many requests at");
         // A retry that the deadline cuts short would only make the outcome of a write unknown.
         if (this.#context.deadline - this.#now() < leaderTimeouts.silenceMs) return this.#giveUp();

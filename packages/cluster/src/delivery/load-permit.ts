@@ -20,8 +20,8 @@ export interface LoadPermit {
   setWaiting(command: WaitingCommand, isWaiting: boolean): void;
   /** Gives up the share until the next `acquire`, because the request waits for something else than these nodes. */
   suspend(): void;
-  /** Notes that a node has executed or shed a command, and the time for which it waited there. */
-  onServed(queuedMs: number, outcome: Outcome, responseBytes: number): void;
+  /** Notes that a node has executed a command or, without an outcome, has shed it, and how long it waited there. */
+  onServed(queuedMs: number, outcome: Outcome | undefined, responseBytes: number): void;
 }
 
 export type ShedCause = "overload" | "disconnected";

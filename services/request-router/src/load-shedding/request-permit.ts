@@ -118,9 +118,9 @@ export class RequestPermit implements LoadPermit, SuspendedRequest {
     return commands.length > 0;
   }
 
-  onServed(queuedMs: number, outcome: Outcome, responseBytes: number): void {
-    this.#hasBegun = true;
-    this.#handledBytes += handledBytes(outcome, responseBytes);
+  onServed(queuedMs: number, outcome: Outcome | undefined, responseBytes: number): void {
+    this.#hasBegun ||= outcome !== undefined;
+    this.#handledBytes += handledBytes(outcome ?? {}, responseBytes);
     if (this.#slot !== undefined) this.#place?.queue.noteWait(this.#slot, queuedMs);
   }
 

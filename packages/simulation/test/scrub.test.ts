@@ -334,3 +334,18 @@ test("a corruption finds its item by partition key and sort key, and changes no 
     assert.match(Object.values(await within(cluster.world, 5000, changing, "no result came")).join(), expected);
   }
 });
+
+test("a small idle partition waits one interval for each partition of its node, and its damage is then found", async () => {
+  const cluster = await start({ scrubSeconds: 5, scrubMbPerSecond: 4 });
+  await call(cluster, "PutItem", { Item: { id: { S: "large-0" } } });
+  const AttributeDefinitions = [{ AttributeName: "id", AttributeType: "S" }];
+  const table = { AttributeDefinitions, KeySchema: [{ AttributeName: "id", KeyType: "HASH" }], BillingMode: "PAY_PER_REQUEST" };
+  for (let number = 1; number < 8; number++) await call(cluster, "CreateTable", { ...table, TableName: `other-${number}` });
+  await pass(cluster, 15_000);
+  const [, follower] = byRole(cluster);
+  await loseItem(cluster, follower);
+  await pass(cluster, 25_000);
+  assert.deepEqual(findingsOf(cluster), []);
+  await pass(cluster, 5000 * cluster.operator.map().partitions.length - 25_000);
+  assert.deepEqual(findingsOf(cluster), [follower]);
+});

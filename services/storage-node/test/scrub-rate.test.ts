@@ -41,3 +41,14 @@ test("a long scrub that delays a compaction ends sooner, and the next begins no 
 test("the scrub of a new copy or a disputed group does not wait for the time that was saved", () => {
   assert.deepEqual(secondsOf(true, { isPeriodic: false }), [40, 40]);
 });
+
+test("a follower asks for an overdue scrub once per interval, not at every tick", () => {
+  let now = 0;
+  const askedAt: number[] = [];
+  const schedule = new ScrubSchedule({
+    clock: { now: () => now }, reader: {}, intervalMs: 30_000, idle: new IdleReplicas(() => 0), coordinator: { running: 0 },
+    host: { groups: () => [1], status: () => ({ group: 1, role: "follower", leader: 2 }) }, send: () => askedAt.push(now),
+  } as never);
+  for (; now < 100_000; now += 1000) schedule.tick();
+  assert.deepEqual(askedAt, [30_000, 60_000, 90_000]);
+});

@@ -1,10 +1,10 @@
 // Tracks which replicas on this node are idle: their last scrub found them equal, and they have received no request
 // since it began. Nobody reads a wrong value from an idle partition, so its next scrub can wait. The wait grows with
-// the node's data, which keeps the cost of an idle node the same at any size.
+// the node's data and with its partitions, which keeps the cost of an idle node the same at any size.
+import { controlGroup } from "@azimuth/cluster/map/cluster-map.ts";
 
+/** A smaller partition counts as this large, because each scrub has a fixed cost. */
 const megabyte = 2 ** 20;
-/** A partition up to this size costs so little that its scrubs are never postponed. */
-const smallBytesMax = megabyte;
 const idleIntervalMsMax = 24 * 60 * 60_000;
 
 export class IdleReplicas {
@@ -30,19 +30,21 @@ export class IdleReplicas {
     this.#scrubByUnusedGroup.delete(group);
   }
 
+  /** The control plane is always in use. */
   isPostponed(group: number): boolean {
-    return this.#scrubByUnusedGroup.get(group) === "equal" && this.#bytesOf(group) > smallBytesMax;
+    return group !== controlGroup && this.#scrubByUnusedGroup.get(group) === "equal";
   }
 
   /** Returns whether this replica is in use, although the group's leader may be postponing its scrub. */
   mustTellLeader(group: number): boolean {
-    return !this.#scrubByUnusedGroup.has(group) && this.#bytesOf(group) > smallBytesMax;
+    return group !== controlGroup && !this.#scrubByUnusedGroup.has(group);
   }
 
   /** Returns the time by which a scrub is postponed, so that it waits one interval for each megabyte in `groups`. */
   delayMs(groups: readonly number[], intervalMs: number): number {
     if (intervalMs >= idleIntervalMsMax) return 0;
-    const megabytes = groups.reduce((sum, group) => sum + this.#bytesOf(group), 0) / megabyte;
-    return Math.min(intervalMs * Math.max(megabytes, 1), idleIntervalMsMax) - intervalMs;
+    const bytes = groups.reduce((sum, group) =>
+      sum + (group === controlGroup ? 0 : Math.max(this.#bytesOf(group), megabyte)), 0);
+    return Math.min(intervalMs * Math.max(bytes / megabyte, 1), idleIntervalMsMax) - intervalMs;
   }
 }

@@ -122,8 +122,10 @@ export class ScrubParticipant {
     for (const session of [...this.#sessionByGroup.values()]) {
       if ((session.abandon === undefined ? session.beganAt : session.polledAt) < oldest) this.#giveUp(session);
     }
+    const doubted = new Set([...sources?.groups() ?? [], ...this.sidesByGroup.keys()]);
+    if (doubted.size === 0) return;
     const present = new Set(host.groups());
-    for (const group of new Set([...sources?.groups() ?? [], ...this.sidesByGroup.keys()])) {
+    for (const group of doubted) {
       const status = host.status(group);
       if (!present.has(group)) this.#forget(group);
       else if (status?.initialised !== true || status.leader === 0) continue;

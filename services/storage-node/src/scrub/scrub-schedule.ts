@@ -39,6 +39,8 @@ export class ScrubSchedule {
   readonly #deps: ScheduleDeps;
   readonly #dueAtByGroup = new Map<number, number>();
   readonly #beganAtByGroup = new Map<number, number>();
+  /** The time at which this follower last asked for a scrub that has not begun since. */
+  readonly #askedAtByGroup = new Map<number, number>();
   /** The groups with a new copy or a dispute. They do not wait while the reader is ahead of its rate. */
   readonly #unverifiedGroups = new Set<number>();
   /** For each caller of `request`, the outcomes that it has not been given yet. */
@@ -52,14 +54,20 @@ export class ScrubSchedule {
 
   tick(): void {
     const { clock, host, idle, intervalMs } = this.#deps;
-    const present = new Set(host.groups());
-    for (const group of this.#dueAtByGroup.keys()) if (!present.has(group)) this.#forget(group);
-    for (const group of present) if (!this.#dueAtByGroup.has(group)) this.#setDue(group, intervalMs);
-    const idleDelayMs = idle.delayMs([...present], intervalMs);
-    this.#due = [...this.#dueAtByGroup]
-      .map(([group, dueAt]) => ({ group, dueAt: idle.isPostponed(group) ? dueAt + idleDelayMs : dueAt }))
-      .filter(({ dueAt }) => dueAt <= clock.now())
-      .toSorted((left, right) => right.dueAt - left.dueAt).map(({ group }) => group);
+    const groups = host.groups();
+    for (const group of groups) if (!this.#dueAtByGroup.has(group)) this.#setDue(group, intervalMs);
+    if (this.#dueAtByGroup.size > groups.length) {
+      const present = new Set(groups);
+      for (const group of this.#dueAtByGroup.keys()) if (!present.has(group)) this.#forget(group);
+    }
+    const now = clock.now();
+    const idleDelayMs = idle.delayMs(groups, intervalMs);
+    const due: { readonly group: number; readonly dueAt: number }[] = [];
+    this.#dueAtByGroup.forEach((usualAt, group) => {
+      const dueAt = idle.isPostponed(group) ? usualAt + idleDelayMs : usualAt;
+      if (dueAt <= now) due.push({ group, dueAt });
+    });
+    this.#due = due.sort((left, right) => right.dueAt - left.dueAt).map(({ group }) => group);
     for (const group of this.#due) if (idle.mustTellLeader(group)) this.#askLeader(group);
     this.#next();
   }
@@ -67,6 +75,7 @@ export class ScrubSchedule {
   /** Called on every voter when a scrub begins. */
   noteBegin(group: number): void {
     this.#beganAtByGroup.set(group, this.#deps.clock.now());
+    this.#askedAtByGroup.delete(group);
     this.#deps.idle.noteBegin(group);
   }
 
@@ -111,15 +120,21 @@ export class ScrubSchedule {
   #forget(group: number): void {
     this.#dueAtByGroup.delete(group);
     this.#beganAtByGroup.delete(group);
+    this.#askedAtByGroup.delete(group);
     this.#unverifiedGroups.delete(group);
     this.#deps.idle.remove(group);
   }
 
-  /** Asks for a scrub that is due, because a leader does not see the reads that its followers serve. */
+  /**
+   * Asks for a scrub that is due, because a leader does not see the reads that its followers serve. The request is
+   * repeated only once per interval, since thousands of groups can be overdue while a node is down.
+   */
   #askLeader(group: number): void {
-    const { host, send } = this.#deps;
+    const { clock, host, intervalMs, send } = this.#deps;
+    if (clock.now() - (this.#askedAtByGroup.get(group) ?? -Infinity) < intervalMs) return;
     const status = host.status(group);
     if (status?.role !== "follower" || status.leader === 0) return;
+    this.#askedAtByGroup.set(group, clock.now());
     send(nodeOfReplica(status.leader), { kind: "request", group, isPeriodic: true });
   }
 

@@ -191,7 +191,7 @@ export const harmlessMutations: readonly HarmlessMutation[] = [
     reason: "A process gets one more millisecond to respond.",
   },
   {
-    file: "packages/cluster/src/map/map-follower.ts",
+    file: "packages/cluster/src/map/partition-records.ts",
     from: "siblings.sort((left, right) => (left.firstToken < right.firstToken ? -1 : 1));",
     to: "siblings.sort((left, right) => (left.firstToken <= right.firstToken ? -1 : 1));",
     reason: "No two partitions of a table begin at the same token.",

@@ -220,3 +220,17 @@ test("each watcher is sent what it lacks, once", () => {
   server.close();
   assert.equal(listeners.size, 0);
 });
+
+test("a name that passes to another record is found there, in whichever order a delta lists the two", () => {
+  const changed = [tableOf(1, "$deleted-1"), tableOf(2, "music")];
+  for (const tables of [changed, changed.toReversed()]) {
+    const map = new MapFollower();
+    map.applyDelta(delta({ tables: [tableOf(1, "music")], partitions: [partition(1)] }));
+    assert.equal(map.partitionsOf(1).length, 1);
+    map.applyDelta(delta({ revision: 2, tables }));
+    assert.deepEqual(["music", "$deleted-1"].map((name) => map.tableByName(name)?.tableId), [2, 1]);
+    map.applyDelta(delta({ revision: 3, tables: [tableOf(3, "music")], deleted: { ...nothing, tables: [1, 2], partitions: [1] } }));
+    assert.deepEqual(["music", "$deleted-1"].map((name) => map.tableByName(name)?.tableId), [3, undefined]);
+    assert.deepEqual([map.partitionsOf(1), map.map().partitions], [[], []]);
+  }
+});

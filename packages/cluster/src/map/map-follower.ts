@@ -13,6 +13,7 @@ import type { TableDefinition } from "@azimuth/model/table.ts";
 import { divides, isPast, isWithinKey } from "@azimuth/placement/boundary.ts";
 import type { AccountEntry, ClusterMap, CredentialRecord, NodeRecord, PartitionRecord } from "./cluster-map.ts";
 import { halvesOf, type ReportedSplit } from "./halves.ts";
+import { PartitionRecords } from "./partition-records.ts";
 import type { GroupLookup } from "./replica-fate.ts";
 import type { MapDelta } from "./watch.ts";
 
@@ -34,15 +35,18 @@ export class MapFollower implements GroupLookup {
   #control: PartitionRecord | undefined = undefined;
   readonly #nodes = new Map<number, NodeRecord>();
   readonly #tables = new Map<number, TableDefinition>();
-  readonly #partitions = new Map<number, PartitionRecord>();
+  readonly #partitions = new PartitionRecords();
   readonly #credentials = new Map<string, CredentialRecord>();
   readonly #account = new Map<string, AccountEntry>();
   /** The second halves that only replicas have reported, each with its parent partition. */
   readonly #learned = new Map<number, number>();
-  readonly #listeners = new Set<() => void>();
+  readonly #listeners = new Set<(delta: MapDelta) => void>();
   readonly #mirrors: MapFollower[] = [];
-  /** An index derived from the maps above. It is undefined from a change until the next lookup. */
-  #index: MapIndex | undefined = undefined;
+  readonly #tableByName = new Map<string, TableDefinition>();
+  readonly #tableByIndex = new Map<number, TableDefinition>();
+  #nodeByName: ReadonlyMap<string, NodeRecord> = new Map();
+  /** The result of `map`. It is undefined from a change until the next call. */
+  #whole: ClusterMap | undefined = undefined;
 
   get clusterId(): string {
     return this.#clusterId;
@@ -83,7 +87,7 @@ export class MapFollower implements GroupLookup {
     this.#isArchiveEncrypted ||= delta.isArchiveEncrypted === true;
     this.#control = delta.control ?? undefined;
     for (const node of delta.nodes) this.#nodes.set(node.number, node);
-    for (const table of delta.tables) this.#tables.set(table.tableId, table);
+    for (const table of delta.tables) this.#putTable(table);
     for (const partition of delta.partitions) {
       this.#forgetHalvesOf(partition.partition);
       this.#partitions.set(partition.partition, partition);
@@ -91,14 +95,18 @@ export class MapFollower implements GroupLookup {
     }
     for (const credential of delta.credentials) this.#credentials.set(credential.accessKeyId, credential);
     for (const id of delta.deleted.nodes) this.#nodes.delete(id);
-    for (const id of delta.deleted.tables) this.#tables.delete(id);
+    for (const id of delta.deleted.tables) {
+      this.#unindexTable(id);
+      this.#tables.delete(id);
+    }
     for (const id of delta.deleted.partitions) this.#forgetPartition(id);
     for (const id of delta.deleted.credentials) this.#credentials.delete(id);
     for (const entry of delta.account ?? []) this.#account.set(entry.id, entry);
     for (const id of delta.deleted.account ?? []) this.#account.delete(id);
-    this.#index = undefined;
+    this.#nodeByName = new Map([...this.nodes()].filter(({ retired }) => !retired).map((node) => [node.name, node]));
+    this.#whole = undefined;
     for (const mirror of this.#mirrors) mirror.applyDelta(delta);
-    for (const listener of [...this.#listeners]) listener();
+    for (const listener of [...this.#listeners]) listener(delta);
     return "applied";
   }
 
@@ -113,8 +121,25 @@ export class MapFollower implements GroupLookup {
     if (!divides(split.at, record)) return false;
     for (const half of halvesOf(record, split)) this.#partitions.set(half.partition, half);
     this.#learned.set(split.child, partition);
-    this.#index = undefined;
+    this.#whole = undefined;
     return true;
+  }
+
+  #putTable(table: TableDefinition): void {
+    this.#unindexTable(table.tableId);
+    this.#tables.set(table.tableId, table);
+    this.#tableByName.set(table.name, table);
+    for (const { indexId } of table.indexes ?? []) this.#tableByIndex.set(indexId, table);
+  }
+
+  /** A deleted table's name and indexes pass to another record, which the same delta may list earlier. */
+  #unindexTable(id: number): void {
+    const table = this.#tables.get(id);
+    if (table === undefined) return;
+    if (this.#tableByName.get(table.name) === table) this.#tableByName.delete(table.name);
+    for (const { indexId } of table.indexes ?? []) {
+      if (this.#tableByIndex.get(indexId) === table) this.#tableByIndex.delete(indexId);
+    }
   }
 
   #forgetPartition(id: number): void {
@@ -129,13 +154,13 @@ export class MapFollower implements GroupLookup {
   }
 
   /** Subscribes to changes, and returns the function that unsubscribes. */
-  onChange(listener: () => void): () => void {
+  onChange(listener: (delta: MapDelta) => void): () => void {
     this.#listeners.add(listener);
     return () => void this.#listeners.delete(listener);
   }
 
   tableByName(name: string): TableDefinition | undefined {
-    return this.#indexed().tableByName.get(name);
+    return this.#tableByName.get(name);
   }
 
   table(tableId: number): TableDefinition | undefined {
@@ -144,12 +169,12 @@ export class MapFollower implements GroupLookup {
 
   /** Returns the table with this id, or the table that has the index with this id. */
   tableOwning(tableOrIndexId: number): TableDefinition | undefined {
-    return this.#tables.get(tableOrIndexId) ?? this.#indexed().tableByIndex.get(tableOrIndexId);
+    return this.#tables.get(tableOrIndexId) ?? this.#tableByIndex.get(tableOrIndexId);
   }
 
   /** Returns the partitions of a table or a global index, in token order. */
   partitionsOf(tableId: number): readonly PartitionRecord[] {
-    return this.#indexed().partitionsByTable.get(tableId) ?? [];
+    return this.#partitions.of(tableId);
   }
 
   /**
@@ -186,7 +211,7 @@ export class MapFollower implements GroupLookup {
   }
 
   nodeByName(name: string): NodeRecord | undefined {
-    return this.#indexed().nodeByName.get(name);
+    return this.#nodeByName.get(name);
   }
 
   nodes(): Iterable<NodeRecord> {
@@ -207,7 +232,7 @@ export class MapFollower implements GroupLookup {
 
   /** Returns the whole copy, for the console and for tests. */
   map(): ClusterMap {
-    return {
+    return this.#whole ??= {
       clusterId: this.#clusterId,
       revision: this.#revision,
       nextTable: this.#nextTable,
@@ -224,14 +249,11 @@ export class MapFollower implements GroupLookup {
 
   #clear(): void {
     for (const records of [this.#nodes, this.#tables, this.#partitions]) records.clear();
+    this.#tableByName.clear();
+    this.#tableByIndex.clear();
     this.#credentials.clear();
     this.#account.clear();
     this.#learned.clear();
-  }
-
-  #indexed(): MapIndex {
-    this.#index ??= buildIndex(this.#nodes.values(), this.#tables.values(), this.#partitions.values());
-    return this.#index;
   }
 }
 
@@ -248,34 +270,4 @@ function partitionAt(
   const found = partitions[low];
   assert(found === undefined || found.firstToken <= position, "the ranges of a table have a gap");
   return isBelow && found?.firstToken === position ? partitions[low - 1] : found;
-}
-
-interface MapIndex {
-  readonly tableByName: ReadonlyMap<string, TableDefinition>;
-  readonly tableByIndex: ReadonlyMap<number, TableDefinition>;
-  readonly nodeByName: ReadonlyMap<string, NodeRecord>;
-  readonly partitionsByTable: ReadonlyMap<number, readonly PartitionRecord[]>;
-}
-
-function buildIndex(
-  nodes: Iterable<NodeRecord>, tables: Iterable<TableDefinition>, partitions: Iterable<PartitionRecord>,
-): MapIndex {
-  const partitionsByTable = new Map<number, PartitionRecord[]>();
-  for (const partition of partitions) {
-    const siblings = partitionsByTable.get(partition.tableId);
-    if (siblings === undefined) partitionsByTable.set(partition.tableId, [partition]);
-    else siblings.push(partition);
-  }
-  for (const siblings of partitionsByTable.values()) {
-    siblings.sort((left, right) => (left.firstToken < right.firstToken ? -1 : 1));
-  }
-  const nodeByName = new Map<string, NodeRecord>();
-  for (const node of nodes) if (!node.retired) nodeByName.set(node.name, node);
-  const tableByName = new Map<string, TableDefinition>();
-  const tableByIndex = new Map<number, TableDefinition>();
-  for (const table of tables) {
-    tableByName.set(table.name, table);
-    for (const { indexId } of table.indexes ?? []) tableByIndex.set(indexId, table);
-  }
-  return { tableByName, tableByIndex, nodeByName, partitionsByTable };
 }

@@ -16,6 +16,7 @@ import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import {
   controlGroup, type AccountEntry, type CredentialRecord, type NodeRecord, type PartitionRecord,
 } from "@azimuth/cluster/map/cluster-map.ts";
+import { PartitionRecords } from "@azimuth/cluster/map/partition-records.ts";
 import type {
   ResponseRecord, ClusterMeta, ControlEffect, DroppingRecord, PutEffect, RecordKind,
 } from "./control-records.ts";
@@ -26,7 +27,7 @@ export class ControlState {
   readonly tables = new Map<number, TableDefinition>();
   readonly dropping = new Map<number, DroppingRecord>();
   /** The partitions of tables; the control plane's own record is `control`. */
-  readonly partitions = new Map<number, PartitionRecord>();
+  readonly partitions = new PartitionRecords();
   control: PartitionRecord | undefined = undefined;
   readonly credentials = new Map<string, CredentialRecord>();
   readonly account = new Map<string, AccountEntry>();
@@ -34,8 +35,11 @@ export class ControlState {
   readonly responses = new Map<string, ResponseRecord>();
   readonly backups = new Map<string, BackupRecord>();
   readonly #tableIdByName = new Map<string, number>();
+  /** A number that grows with every change of this object. */
+  version = 0;
 
   apply(effects: readonly ControlEffect[]): void {
+    this.version++;
     for (const effect of effects) {
       if (effect.kind === "put") this.#put(effect);
       else this.#delete(effect.record, effect.id);
@@ -87,9 +91,7 @@ export class ControlState {
   }
 
   partitionsOf(tableId: number): readonly PartitionRecord[] {
-    const found: PartitionRecord[] = [];
-    for (const partition of this.partitions.values()) if (partition.tableId === tableId) found.push(partition);
-    return found.sort((left, right) => (left.firstToken < right.firstToken ? -1 : 1));
+    return this.partitions.of(tableId);
   }
 
   /** The record of a group: a table's partition or the control plane itself. */

@@ -7,7 +7,7 @@ import { buggify } from "@azimuth/foundation/buggify.ts";
 import { controlGroup, type ClusterMap } from "@azimuth/cluster/map/cluster-map.ts";
 import type { ControlEffect, RecordKind } from "./control-records.ts";
 import type { ControlState } from "./control-state.ts";
-import type { MapDelta } from "@azimuth/cluster/map/watch.ts";
+import { wholeMap, type MapDelta } from "@azimuth/cluster/map/watch.ts";
 
 /** The limit on remembered changes; above it, the older half is dropped. */
 const changesMax = 20_000;
@@ -72,35 +72,31 @@ export function clusterMapOf(state: ControlState, revision: number): ClusterMap 
 export function deltaSince(state: ControlState, history: ChangeHistory, since: number): MapDelta | undefined {
   if (since >= history.revision || state.meta === undefined) return undefined;
   const changes = buggify("a watcher is sent the whole map") ? undefined : history.since(since);
-  const map = clusterMapOf(state, history.revision);
-  const nothing = { nodes: [], tables: [], partitions: [], credentials: [] };
-  if (changes === undefined) return { ...map, since: 0, full: true, deleted: nothing };
-  const changed = new Set(changes.map((change) => `${change.record}/${change.id}`));
-  const deletedIds = (record: RecordKind, exists: (id: string) => boolean): string[] =>
-    [...changed].filter((key) => key.startsWith(`${record}/`)).map((key) => key.slice(record.length + 1))
-      .filter((id) => !exists(id));
-  const isTablePartition = (id: number): boolean => id !== controlGroup;
+  if (changes === undefined) return wholeMap(clusterMapOf(state, history.revision));
+  const idsOf = (kind: RecordKind): readonly string[] =>
+    [...new Set(changes.filter(({ record }) => record === kind).map(({ id }) => id))];
+  const nodes = lookUp(state.nodes, idsOf("node").map(Number));
+  const tables = lookUp(state.tables, idsOf("table").map(Number));
+  const partitions = lookUp(state.partitions, idsOf("partition").map(Number).filter((id) => id !== controlGroup));
+  const credentials = lookUp(state.credentials, idsOf("credential"));
+  const account = lookUp(state.account, idsOf("account"));
+  const { clusterId, nextTable, nextPartition, isArchiveEncrypted } = state.meta;
   return {
-    clusterId: map.clusterId,
-    revision: map.revision,
-    since,
-    full: false,
-    nextTable: map.nextTable,
-    nextPartition: map.nextPartition,
-    ...(map.isArchiveEncrypted === true ? { isArchiveEncrypted: true } : {}),
-    control: map.control,
-    nodes: map.nodes.filter((node) => changed.has(`node/${node.number}`)),
-    tables: map.tables.filter((table) => changed.has(`table/${table.tableId}`)),
-    partitions: map.partitions.filter((partition) => changed.has(`partition/${partition.partition}`)),
-    credentials: map.credentials.filter((credential) => changed.has(`credential/${credential.accessKeyId}`)),
-    account: map.account?.filter(({ id }) => changed.has(`account/${id}`)),
+    clusterId, revision: history.revision, since, full: false, nextTable, nextPartition,
+    ...(isArchiveEncrypted === true ? { isArchiveEncrypted } : {}),
+    control: state.control,
+    nodes: nodes.found, tables: tables.found, partitions: partitions.found, credentials: credentials.found,
+    account: account.found,
     deleted: {
-      nodes: deletedIds("node", (id) => state.nodes.has(Number(id))).map(Number),
-      tables: deletedIds("table", (id) => state.tables.has(Number(id))).map(Number),
-      partitions: deletedIds("partition", (id) => state.group(Number(id)) !== undefined).map(Number)
-        .filter(isTablePartition),
-      credentials: deletedIds("credential", (id) => state.credentials.has(id)),
-      account: deletedIds("account", (id) => state.account.has(id)),
+      nodes: nodes.gone, tables: tables.gone, partitions: partitions.gone, credentials: credentials.gone,
+      account: account.gone,
     },
+  };
+}
+
+function lookUp<Id, Value>(records: ReadonlyMap<Id, Value>, ids: readonly Id[]): { found: Value[]; gone: Id[] } {
+  return {
+    found: ids.map((id) => records.get(id)).filter((record) => record !== undefined),
+    gone: ids.filter((id) => !records.has(id)),
   };
 }

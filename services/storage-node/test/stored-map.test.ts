@@ -1,6 +1,7 @@
 // Tests that a node saves its cluster map without waiting for the disk, unless it flushes it.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import type { PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
 import { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
 import { wholeMap } from "@azimuth/cluster/map/watch.ts";
 import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
@@ -43,4 +44,35 @@ test("a flushed map is durable at once, and the write in flight does not replace
   clock.advance(1000);
   stored.flush();
   assert.deepEqual([revisionOnDisk(), disk.steps], [3, 2]);
+});
+
+test("a large map is seldom written whole, and a restart finds every flushed change, whatever is in flight", (context) => {
+  const clock = new ManualClock();
+  const disk = createSimulatedDisk({ clock });
+  const files = disk.open(assert.ifError);
+  const writes = [context.mock.method(files, "writeAtomically"), context.mock.method(files, "writeInBackground")];
+  const start = () => {
+    const follower = new MapFollower();
+    const stored = new StoredMap(files, follower);
+    stored.load();
+    return { follower, stored };
+  };
+  const record = (partition: number) => ({ partition, tableId: partition }) as PartitionRecord;
+  let { follower, stored } = start();
+  const empty = wholeMap({ ...follower.map(), clusterId: "cluster", revision: 1 });
+  follower.applyDelta({ ...empty, partitions: Array.from({ length: 100 }, (_, at) => record(at + 1)) });
+  for (let revision = 2; revision < 300; revision++) {
+    const deleted = { ...empty.deleted, partitions: [revision] };
+    follower.applyDelta({ ...empty, full: false, since: revision - 1, revision, partitions: [record(100 + revision)], deleted });
+    disk.stallUntil(clock.now() + 5);
+    stored.saveSoon();
+    if (revision % 3 === 0) {
+      stored.flush();
+      assert.deepEqual(start().follower.map(), follower.map());
+    }
+    if (revision % 5 === 0) clock.advance(10);
+    if (revision % 100 === 0) ({ follower, stored } = start());
+  }
+  const whole = writes.flatMap(({ mock }) => mock.calls.map((each) => each.arguments[0])).filter((name) => name === "map.json");
+  assert.ok(whole.length <= 15, `${whole.length} whole writes`);
 });

@@ -58,6 +58,8 @@ interface Reporter {
   readonly sequence: number;
   readonly heardAt: number;
   readonly servedByGroup: Map<number, Served>;
+  /** The groups of the last report, if all their traffic was added. */
+  readonly counted: ServedReport["groups"];
 }
 
 const stepMs = 10_000;
@@ -85,11 +87,9 @@ export class HeatHistory {
   }
 
   /** Called with all ranges of the cluster map whenever it has changed. */
-  setRanges(ranges: Iterable<HeatRange>): void {
+  setRanges(ranges: readonly HeatRange[]): void {
     const now = this.#clock.wallNow();
-    const gone = new Set(this.#spans.keys());
     for (const { partition, tableId, firstToken, lastToken, epoch } of ranges) {
-      gone.delete(partition);
       const spans = this.#spans.get(partition) ?? [];
       const last = spans.at(-1);
       if (last !== undefined && last.range.epoch >= epoch) continue;
@@ -99,7 +99,10 @@ export class HeatHistory {
       this.#spans.set(partition, [...spans, { range, since, until: null, cells: new Map() }]);
     }
     // A partition disappears from the map only when its table is deleted.
-    for (const partition of gone) this.#spans.delete(partition);
+    if (this.#spans.size > ranges.length) {
+      const present = new Set(ranges.map(({ partition }) => partition));
+      for (const partition of this.#spans.keys()) if (!present.has(partition)) this.#spans.delete(partition);
+    }
     this.#hasStarted = true;
   }
 
@@ -111,14 +114,17 @@ export class HeatHistory {
     const isKnown = isSame && now - before.heardAt <= silenceMsMax;
     const servedByGroup = isKnown ? before.servedByGroup : new Map<number, Served>();
     const unseen = isKnown || (!isSame && sequence <= youngSequenceMax) ? nothing : undefined;
-    for (const { group, served } of groups) {
+    let counted = groups;
+    // The reports of an idle replica are the same object (cluster's report-changes.ts).
+    for (const { group, served } of groups.filter((each, at) => !isKnown || each !== before.counted[at])) {
       if (served === undefined) continue;
       const last = servedByGroup.get(group) ?? unseen;
       const hasChanged = last !== undefined && served.some((count, position) => count !== last[position]);
       // The traffic of a partition that is not in the map yet is added once it is.
       if (!hasChanged || this.#add(group, last, served)) servedByGroup.set(group, served);
+      else counted = [];
     }
-    this.#reporters.set(node, { session, sequence, heardAt: now, servedByGroup });
+    this.#reporters.set(node, { session, sequence, heardAt: now, servedByGroup, counted });
   }
 
   /** Returns the spans of a table or an index, unordered. */

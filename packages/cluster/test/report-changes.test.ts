@@ -1,6 +1,7 @@
 // Tests that a delta report is expanded to the full report, and only from the report on which it is based.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import fc from "fast-check";
 import type { GroupReport, NodeReport } from "@azimuth/cluster/control/node-report.ts";
 import { ReportDeltaDecoder, ReportDeltaEncoder } from "@azimuth/cluster/control/report-changes.ts";
 
@@ -59,4 +60,38 @@ test("a delta report without its base is unusable", () => {
   }
   thinner.forget();
   assert.equal(thinner.thin(report(3, ...idle)).since, undefined);
+});
+
+const many = Array.from({ length: 100 }, (_, id) => group(id));
+
+test("a node with many replicas repeats no full report while nothing changes, and no change forever", () => {
+  const thinner = new ReportDeltaEncoder();
+  const fullAmong = (from: number, groups: readonly GroupReport[]): number =>
+    Array.from({ length: 500 }, (_, at) => thinner.thin(report(from + at, ...groups))).filter(({ since }) => since === undefined).length;
+  assert.equal(fullAmong(1, many), 1);
+  assert.equal(fullAmong(501, many.with(7, group(7, 2))), 1);
+});
+
+test("a delta that adds or removes a replica has a `since` that a receiver of 0.7 cannot match", () => {
+  const thinner = new ReportDeltaEncoder();
+  thinner.thin(report(1, ...many));
+  const { groups, since, turnover } = thinner.thin(report(2, ...many.slice(1), group(100)));
+  assert.deepEqual({ groups, since, turnover }, { groups: [group(100)], since: 0, turnover: { since: 1, removed: [0] } });
+});
+
+test("whatever changes and whichever reports are lost, a completed report has the sender's replicas", () => {
+  const step = fc.record({ id: fc.nat(120), applied: fc.nat(3), isLost: fc.boolean() });
+  fc.assert(fc.property(fc.array(step, { maxLength: 60, size: "max" }), (steps) => {
+    const [thinner, completer] = [new ReportDeltaEncoder(), new ReportDeltaDecoder()];
+    const held = new Map(many.map((each) => [each.group, each]));
+    for (const [at, { id, applied, isLost }] of steps.entries()) {
+      if (applied === 0) held.delete(id);
+      else held.set(id, group(id, applied));
+      const sent = thinner.thin(report(at + 1, ...held.values()));
+      if (isLost) continue;
+      const received = completer.complete(sent);
+      if (received === undefined) thinner.forget();
+      else assert.deepEqual([received.groups.length, new Map(received.groups.map((each) => [each.group, each]))], [held.size, held]);
+    }
+  }), { numRuns: 30 });
 });

@@ -133,6 +133,7 @@ export function nodeReportIn(body: Uint8Array): NodeReport {
   const report = decodeShaped<NodeReport>(body, {
     node: "number", incarnation: "string", session: "string", sequence: "number", groups: "list",
   });
+  if (report.turnover !== undefined) expectShape(report.turnover, { since: "number", removed: "list" });
   for (const group of report.groups) {
     expectShape(group, {
       group: "number", replica: "number", role: "string", leader: "number", term: "number",

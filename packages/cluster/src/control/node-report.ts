@@ -107,6 +107,8 @@ export interface NodeReport {
   /** All replicas on the node; or, with `since`, only those that differ from the report with that sequence number. */
   readonly groups: readonly GroupReport[];
   readonly since?: number;
+  /** Present in a delta that adds or removes replicas. Its `since` is then here, and the outer one is 0. */
+  readonly turnover?: { readonly since: number; readonly removed: readonly number[] };
   /** The node's health (replication's health-rank.ts); both are absent for a healthy node. */
   readonly rank?: number;
   readonly isDegraded?: boolean;

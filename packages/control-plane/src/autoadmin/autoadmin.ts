@@ -16,17 +16,20 @@ import type { ControlState } from "../state/control-state.ts";
 import type { Instruction } from "@azimuth/cluster/control/instructions.ts";
 import type { GroupReport, NodeReport } from "@azimuth/cluster/control/node-report.ts";
 import {
-  noteMissing, observedTime, viewCluster, type AutoadminOptions, type Observations, type ReceivedReport,
+  noteMissing, observedTime, viewCluster, type AutoadminOptions, type ClusterView, type Observations,
+  type ReceivedReport,
 } from "./observations.ts";
 import { ArchiveClockWatch, hasFutureTimestamps } from "./archive-clocks.ts";
 import { latestTime, type ClusterTime } from "./cluster-time.ts";
 import { isBusy } from "./colocate-leaders.ts";
+import { GroupViews } from "./group-views.ts";
 import { LeaderLoads } from "./leader-loads.ts";
 import type { Action } from "./action.ts";
 import { leadersOf } from "./plan-archives.ts";
 import { planDisputes } from "./plan-disputes.ts";
 import { planTables } from "./plan-tables.ts";
-import { plan } from "./plan.ts";
+import { plan, planPartitions } from "./plan.ts";
+import { SettledPartitions } from "./settled-partitions.ts";
 
 export type { AutoadminOptions } from "./observations.ts";
 
@@ -67,6 +70,7 @@ interface Memory extends Observations {
   readonly lastTransferByGroup: Map<number, number>;
   readonly loads: LeaderLoads;
   readonly archiveClocks: ArchiveClockWatch;
+  readonly settled: SettledPartitions;
 }
 
 export function createAutoadmin(deps: AutoadminDeps, options: AutoadminOptions): Autoadmin {
@@ -104,18 +108,20 @@ export function createAutoadmin(deps: AutoadminDeps, options: AutoadminOptions):
       if (isOld) return false;
       memory.reports.set(report.node, { report, receivedAt: deps.clock.now() });
       memory.loads.note(report.groups, deps.clock.now());
-      return before === undefined || hasRelevantChange(before.groups, report.groups);
+      const hasChanged = before === undefined || hasRelevantChange(before.groups, report.groups);
+      if (hasChanged) memory.settled.noteChangedReport();
+      return hasChanged;
     },
     run(state) {
       // Its own commands change what the next plan should see: wait for them.
       if (commandsInFlight > 0) return;
       const now = deps.clock.now();
       memory.joinedAtByNode = noteJoined(state, memory, now);
-      memory.missingSince = noteMissing(viewCluster(state, memory, options, now));
       const view = viewCluster(state, memory, options, now, wallNow());
       if (isBusy(view)) memory.lastBusyAt = now;
+      const ofPartitions = planUnsettled(view, memory);
       const shifts = deps.agreedClock?.isUndecided() === true ? [] : memory.archiveClocks.plan(view);
-      for (const action of [...planDisputes(view), ...plan(view), ...shifts]) execute(action);
+      for (const action of [...planDisputes(view), ...plan(view, ofPartitions), ...shifts]) execute(action);
     },
     runTables(state) {
       if (commandsInFlight > 0) return false;
@@ -154,6 +160,15 @@ export function createAutoadmin(deps: AutoadminDeps, options: AutoadminOptions):
   };
 }
 
+/** `memory` is the view's observations. */
+function planUnsettled(view: ClusterView, memory: Memory): readonly Action[] {
+  if (memory.settled.holds(view)) return [];
+  memory.missingSince = noteMissing(view);
+  const actions = planPartitions(view);
+  memory.settled.notePlan(view, actions);
+  return actions;
+}
+
 /** The nodes of a leadership's first plan count from its start. */
 function noteJoined({ nodes }: ControlState, memory: Memory, now: number): ReadonlyMap<number, number> {
   const { joinedAtByNode: known, leadingSince } = memory;
@@ -180,6 +195,8 @@ function emptyMemory(now: number, { partitionUnits }: AutoadminOptions): Memory 
     lastTransferByGroup: new Map(),
     loads: new LeaderLoads(partitionUnits),
     archiveClocks: new ArchiveClockWatch(),
+    groupViews: new GroupViews(),
+    settled: new SettledPartitions(),
   };
 }
 

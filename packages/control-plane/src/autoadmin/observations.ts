@@ -13,9 +13,10 @@ import { partitionCeiling } from "@azimuth/capacity/partition-meter.ts";
 import type { Throughput } from "@azimuth/model/table.ts";
 import type { PlacementRules } from "../decide/placer.ts";
 import { clusterTimeOf, type ClusterTime } from "./cluster-time.ts";
+import { GroupViews, type GroupView } from "./group-views.ts";
 import type { LeaderLoads } from "./leader-loads.ts";
 import type { ControlState } from "../state/control-state.ts";
-import type { GroupReport, NodeReport } from "@azimuth/cluster/control/node-report.ts";
+import type { NodeReport } from "@azimuth/cluster/control/node-report.ts";
 
 export interface AutoadminOptions extends PlacementRules {
   readonly planPeriodMs: number;
@@ -82,16 +83,10 @@ export interface Observations {
   /** When the cluster was last found busy (colocate-leaders.ts). */
   readonly lastBusyAt: number;
   readonly loads: Pick<LeaderLoads, "of">;
+  /** The views of the groups at the last plan. Without them, all are derived anew. */
+  readonly groupViews?: GroupViews;
   /** Returns the previous peak of a table or global index, in units per second. */
   readonly previousPeak?: ((owner: number) => Throughput) | undefined;
-}
-
-export interface GroupView {
-  /** The report of the replica that leads, of the highest term reported by a live node. */
-  leader: GroupReport | undefined;
-  /** The report with the newest membership that is not a joint configuration. */
-  freshest: GroupReport | undefined;
-  readonly byReplica: Map<number, GroupReport>;
 }
 
 /** The state and the observations, prepared for planning. */
@@ -113,8 +108,6 @@ export interface ClusterView {
   group(id: number): GroupView;
 }
 
-const unseen: GroupView = { leader: undefined, freshest: undefined, byReplica: new Map() };
-
 export function viewCluster(
   state: ControlState, observations: Observations, options: AutoadminOptions, now: number, wallNow = now,
 ): ClusterView {
@@ -126,7 +119,8 @@ export function viewCluster(
   const liveNodes = [...state.nodes.values()].filter(
     (node) => node.state === "up" && !node.retired && isReporting(node.number));
   const live = new Set(liveNodes.map((node) => node.number));
-  const groups = groupViews(observations, isReporting);
+  const groups = observations.groupViews ?? new GroupViews();
+  groups.update(observations.reports.values(), isReporting);
   return {
     state, options, now, observations, liveNodes,
     time: observedTime(state, observations, options, { now, wallNow }),
@@ -144,7 +138,7 @@ export function viewCluster(
       const report = observations.reports.get(node)?.report;
       return report?.lacksSpace === true ? healthRanks.verySlow : rankOf(report);
     },
-    group: (id) => groups.get(id) ?? unseen,
+    group: (id) => groups.of(id),
   };
 }
 
@@ -162,30 +156,6 @@ export function observedTime(
 /** Returns what a node's clock shows by now, if it has reported it. */
 export function clockOf({ report: { wallTime }, receivedAt }: ReceivedReport, now: number): number | undefined {
   return wallTime === undefined ? undefined : Math.floor(wallTime + now - receivedAt);
-}
-
-function groupViews(observations: Observations, isReporting: (node: number) => boolean): Map<number, GroupView> {
-  const groups = new Map<number, GroupView>();
-  for (const { report } of observations.reports.values()) {
-    for (const replica of report.groups) {
-      let view = groups.get(replica.group);
-      if (view === undefined) {
-        view = { leader: undefined, freshest: undefined, byReplica: new Map() };
-        groups.set(replica.group, view);
-      }
-      addReplica(view, replica, isReporting(report.node));
-    }
-  }
-  return groups;
-}
-
-function addReplica(view: GroupView, replica: GroupReport, isReporting: boolean): void {
-  view.byReplica.set(replica.replica, replica);
-  if (replica.corrupted || !replica.initialised) return;
-  const leads = replica.role === "leader" && isReporting;
-  if (leads && (view.leader === undefined || replica.term > view.leader.term)) view.leader = replica;
-  if (replica.joint) return;
-  if (view.freshest === undefined || replica.applied > view.freshest.applied) view.freshest = replica;
 }
 
 /** Notes which replicas of live nodes are missing from their reports, and since when. */

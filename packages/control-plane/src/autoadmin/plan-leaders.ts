@@ -48,7 +48,10 @@ function bestMove(
   const isDraining = (node: number): boolean => view.state.nodes.get(node)?.state === "draining";
   const weightOf = (node: number): number => (isDraining(node) ? drainingWeight : (weightByNode.get(node) as number));
   const sources = [...ledByNode.keys()].toSorted((left, right) => weightOf(right) - weightOf(left) || left - right);
+  const lightest = Math.min(...weightByNode.values());
   for (const from of sources) {
+    // No partition weighs less than one, so a smaller gap cannot be narrowed.
+    if (weightOf(from) - lightest <= 1) break;
     let best: { led: Led; from: number; to: number; gain: number } | undefined;
     for (const led of ledByNode.get(from) as readonly Led[]) {
       if (moved.has(led.record.partition) || !isAtRest(view, led)) continue;

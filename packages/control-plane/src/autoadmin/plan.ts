@@ -11,9 +11,10 @@ import { planReplicas } from "./plan-replicas.ts";
 import { planSplits } from "./plan-splits.ts";
 import { planTables } from "./plan-tables.ts";
 
-export function plan(view: ClusterView): readonly Action[] {
-  return [
-    ...planNodes(view), ...planTables(view), ...planArchives(view), ...planSplits(view), ...planReplicas(view),
-    ...planLeaders(view),
-  ];
+export function plan(view: ClusterView, ofPartitions = planPartitions(view)): readonly Action[] {
+  return [...planNodes(view), ...planTables(view), ...planArchives(view), ...ofPartitions];
+}
+
+export function planPartitions(view: ClusterView): readonly Action[] {
+  return [...planSplits(view), ...planReplicas(view), ...planLeaders(view)];
 }

@@ -51,6 +51,10 @@ export class KeyHeat {
     this.#beganAt = deps.clock.now();
   }
 
+  get windowEndsAt(): number {
+    return this.#beganAt + this.#deps.heatWindowMs;
+  }
+
   note(key: HeatKey, load: number, isRange: boolean): void {
     this.#rotateWindow();
     this.#load += load;

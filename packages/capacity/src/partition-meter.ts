@@ -152,6 +152,11 @@ export class PartitionMeter {
     return [busier, splits.read, splits.write].find((split) => split?.at !== undefined) ?? busier;
   }
 
+  /** The time before which `split` keeps its result, unless requests arrive. */
+  get windowEndsAt(): number {
+    return Math.min(this.#heat.read.windowEndsAt, this.#heat.write.windowEndsAt);
+  }
+
   /** The measurement on which `split` is based, in the busier direction. */
   get heat(): PartitionHeat {
     return { ...this.#heat[this.#busierDirection()].lastWindow, limit: this.#ceiling };

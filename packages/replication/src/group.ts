@@ -40,6 +40,8 @@ export class Group {
   /** Whether the group is queued for the next turn, and for the apply pipeline. */
   isTouched = false;
   isQueued = false;
+  /** The number of times that something has happened to the group. */
+  touchCount = 0;
 
   /** The latest hard state that Raft asked to store, whether stored yet or not. */
   hardState: HardState;

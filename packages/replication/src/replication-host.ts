@@ -108,6 +108,8 @@ export interface NodeReplicationHost extends ReplicationHost {
   /** Hands all leaderships to other replicas, as far as that works within two election timeouts. */
   drain(done: () => void): void;
   stats(): HostStats;
+  /** Returns a test of whether nothing has happened to a quiet group since this call; undefined if it is not quiet. */
+  watchQuiet(group: number): (() => boolean) | undefined;
   /** Returns why this node is degraded, if it is. */
   degradation(): Degradation | undefined;
   /** Returns undefined unless gray failures are masked. */
@@ -261,6 +263,13 @@ class Host implements NodeReplicationHost {
     if (group === undefined) return this.#lifecycle.statusOfAbsent(id);
     const healing = this.#receiver.healingOf(group) ?? this.#context.observer?.healingOf(group);
     return healing === undefined ? group.status() : { ...group.status(), healing };
+  }
+
+  watchQuiet(id: number): (() => boolean) | undefined {
+    const group = this.#open(id);
+    if (group === undefined || !group.quiet || group.isTouched || group.busy) return undefined;
+    const { touchCount, incarnation } = group;
+    return () => group.touchCount === touchCount && group.incarnation === incarnation && !group.resetting;
   }
 
   groups(): readonly number[] {

@@ -55,6 +55,7 @@ export class Turn {
   touch(group: Group): void {
     if (!group.isTouched) this.#touched.push(group);
     group.isTouched = true;
+    group.touchCount++;
     this.schedule();
   }
 

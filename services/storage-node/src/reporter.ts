@@ -11,11 +11,13 @@ import { ReportDeltaEncoder } from "@azimuth/cluster/control/report-changes.ts";
 import { isInDispute } from "@azimuth/model/archives/clock-disputes.ts";
 import { hasLiveRecovery } from "@azimuth/control-plane/decide/archives/clock-shifts.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
+import type { Partition } from "@azimuth/partition/partition.ts";
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import type { SplitBlocker } from "@azimuth/placement/boundary.ts";
 import type { NodeReplicationHost } from "@azimuth/replication/replication-host.ts";
 import type { Identity } from "./identity.ts";
 import type { Replicas } from "./replicas/replicas.ts";
+import type { RestingReplicas } from "./replicas/resting-replicas.ts";
 
 export const reportPeriodMs = 500;
 
@@ -29,6 +31,7 @@ export interface ReporterDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly host: NodeReplicationHost;
+  readonly resting: RestingReplicas;
   /** Partitions with more bytes than this are split. */
   readonly partitionBytesMax: number;
   /** Whether the node records events, for which a report gives the cause of a split. */
@@ -55,7 +58,7 @@ export interface Reporter {
 }
 
 export function createReporter(deps: ReporterDeps): Reporter {
-  const { clock, host } = deps;
+  const { clock, host, resting } = deps;
   const session = toHex(deps.random.bytes(sessionBytes));
   const deltaEncoder = new ReportDeltaEncoder();
   let sequence = 0;
@@ -67,29 +70,39 @@ export function createReporter(deps: ReporterDeps): Reporter {
     for (const node of voters.map(nodeOfReplica)) if (node !== rate.node) deps.sendReadRate(node, rate);
   };
 
+  const reportOf = (group: number, partition: Partition | undefined, isDamaged: boolean): GroupReport | undefined => {
+    const kept = resting.reportOf(group);
+    if (kept !== undefined) {
+      shareReadRate(group, kept.voters, partition?.sharedReads?.measure());
+      return kept;
+    }
+    const status = host.status(group);
+    if (status === undefined) return undefined;
+    shareReadRate(group, status.config.voters, partition?.sharedReads?.measure());
+    const splitAt = partition?.splitPoint(deps.partitionBytesMax);
+    const more = {
+      splitAt, splitRests: partition?.splitRests, splitBlocker: partition?.splitBlocker,
+      splitCause: deps.hasEvents && splitAt !== undefined ? partition?.splitCause : undefined,
+      stream: partition?.stream, archived: partition?.archived, preparesSplit: partition?.preparesSplit,
+      copiesItems: partition?.copiesItems,
+    };
+    if (more.splitBlocker !== undefined) deps.cannotSplit?.(group, more.splitBlocker);
+    const built = groupReportOf(status, isDamaged, partition?.statistics, more, partition?.metered);
+    if (partition !== undefined) resting.maybeBegin(partition, built);
+    return built;
+  };
+
   const report = (): void => {
     const replicas = deps.replicas();
     if (replicas === undefined) return;
+    resting.review();
     deps.followTables();
     // A node that can store nothing is as good as down. Its silence keeps the control plane from waiting for it, and
     // eventually has its replicas replaced.
     if (host.health()?.rank === healthRanks.stalled) return;
     const damaged = new Set(host.stats().closed.map(({ group }) => group));
-    const groups = host.groups().flatMap((group): GroupReport[] => {
-      const status = host.status(group);
-      if (status === undefined) return [];
-      const partition = replicas.get(group);
-      shareReadRate(group, status.config.voters, partition?.sharedReads?.measure());
-      const splitAt = partition?.splitPoint(deps.partitionBytesMax);
-      const more = {
-        splitAt, splitRests: partition?.splitRests, splitBlocker: partition?.splitBlocker,
-        splitCause: deps.hasEvents && splitAt !== undefined ? partition?.splitCause : undefined,
-        stream: partition?.stream, archived: partition?.archived, preparesSplit: partition?.preparesSplit,
-        copiesItems: partition?.copiesItems,
-      };
-      if (more.splitBlocker !== undefined) deps.cannotSplit?.(group, more.splitBlocker);
-      return [groupReportOf(status, damaged.has(group), partition?.statistics, more, partition?.metered)];
-    });
+    const groups = host.groups().map((group) => reportOf(group, replicas.get(group), damaged.has(group)))
+      .filter((each) => each !== undefined);
     const { number: node, incarnation } = deps.identity();
     const health = deps.lacksSpace?.() === true ? { ...host.health(), lacksSpace: true } : host.health();
     const disputedTimes = host.agreedClock.dispute(() =>

@@ -85,6 +85,7 @@ import { createReclaimer } from "./reclaimer.ts";
 import { createRecovery } from "./recovery.ts";
 import { Registration } from "./readiness/registration.ts";
 import { createReplicas, type Replicas } from "./replicas/replicas.ts";
+import { RestingReplicas } from "./replicas/resting-replicas.ts";
 import { createReporter, readRateTopic, type Reporter } from "./reporter.ts";
 import { instructionIn, nodeReportIn, readRateIn, spaceNoticeIn } from "./request-bodies.ts";
 import { createRequestHandler } from "./requests.ts";
@@ -210,6 +211,7 @@ export function createStorageNode(deps: StorageNodeDeps, config: StorageNodeConf
 interface Opened {
   readonly host: NodeReplicationHost;
   readonly replicas: Replicas;
+  readonly resting: RestingReplicas;
   readonly housekeeping: Housekeeping;
   readonly control: ControlMembership;
   readonly reporter: Reporter;
@@ -363,10 +365,9 @@ class NodeProcess implements StorageNode {
       bytesOf: (group) => this.#opened?.replicas.get(group)?.statistics.bytes ?? 0,
       send: (node, message) => this.#sendToNode(node, notice(scrubTopic, message as unknown as Plain)),
     }, this.#config);
+    const resting = new RestingReplicas({ clock, host, follower: this.#follower });
     const reporter = createReporter({
-      clock,
-      random: random.split("reports"),
-      host,
+      clock, host, resting, random: random.split("reports"),
       partitionBytesMax: this.#config.partitionBytesMax ?? defaultPartitionBytesMax,
       hasEvents: journal !== undefined,
       cannotSplit: journal && createBlockerEvents(journal, clock, (group) => tableOfGroup(this.#follower, group)),
@@ -387,10 +388,11 @@ class NodeProcess implements StorageNode {
     const housekeeping = createHousekeeping({
       clock, recovery, partitions: this.#partitions, sweepArchives: () => this.#archives?.sweep(),
       describeArchives: () => this.#archives?.describe(),
+      isResting: ({ descriptor }) => resting.reportOf(descriptor.partition) !== undefined,
     }, this.#config);
     const replicas = this.#createReplicas({ host, reporter, dispatcher, recovery });
     const diskGuard = this.#createDiskGuard(host);
-    this.#opened = { host, replicas, housekeeping, control, reporter, diskGuard, scrubber };
+    this.#opened = { host, replicas, resting, housekeeping, control, reporter, diskGuard, scrubber };
     scrubber.start();
     housekeeping.start();
     control.follow();
@@ -571,11 +573,12 @@ class NodeProcess implements StorageNode {
 
   #mapChanged(): void {
     if (this.#opened === undefined) return;
-    const { control, replicas, housekeeping } = this.#opened;
+    const { control, replicas, resting, housekeeping } = this.#opened;
     this.#storedMap.saveSoon();
     this.#versions.noteNodes(this.#follower.nodes());
     control.follow();
     replicas.reconcile(this.#follower);
+    resting.review();
     housekeeping.followTables();
     this.#heat.setRanges(this.#follower.map().partitions);
     this.#registration.mapChanged();
@@ -601,8 +604,10 @@ class NodeProcess implements StorageNode {
       } else if (topic === reportAllTopic) {
         this.#opened?.reporter.reportAll();
       } else if (topic === instructionTopic && this.#opened !== undefined && !this.#draining) {
-        const { host, replicas } = this.#opened;
-        executeInstruction(host, instructionIn(body), (split) => replicas.get(split.group)?.split(split) === true);
+        const { host, replicas, resting } = this.#opened;
+        const instruction = instructionIn(body);
+        resting.end(instruction.group);
+        executeInstruction(host, instruction, (split) => replicas.get(split.group)?.split(split) === true);
       } else if (topic === spaceTopic) {
         this.#opened?.diskGuard?.received(spaceNoticeIn(body));
       } else if (topic === readRateTopic) {

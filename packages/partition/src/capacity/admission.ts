@@ -60,6 +60,11 @@ export class Admission {
     return at;
   }
 
+  /** The time at which the heat is next evaluated. */
+  get windowEndsAt(): number {
+    return this.#meter?.windowEndsAt ?? Infinity;
+  }
+
   /** Why such a partition has no `splitAt`. */
   get splitBlocker(): SplitBlocker | undefined {
     return this.#heatSplit()?.blocker;

@@ -23,6 +23,8 @@ export class StreamManager {
   readonly #state: ReplicaState;
   readonly #writes: WritePath;
   #isBusy = false;
+  /** The time of the oldest record or closed shard, and the state in which `trim` found it. */
+  #oldest: { readonly time: number; readonly readyTerm: number; readonly visibleIndex: number } | undefined;
 
   constructor(deps: PartitionDeps, state: ReplicaState, writes: WritePath) {
     this.#deps = deps;
@@ -34,6 +36,11 @@ export class StreamManager {
   poll(): void {
     const work = this.#state.readyTerm === 0 || this.#isBusy ? undefined : this.#requiredWork();
     if (work !== undefined) this.#submit(work);
+  }
+
+  /** Whether `poll` has nothing to do. */
+  get isSettled(): boolean {
+    return !this.#isBusy && (this.#state.readyTerm === 0 || this.#requiredWork() === undefined);
   }
 
   #requiredWork(): StreamWork | undefined {
@@ -61,16 +68,22 @@ export class StreamManager {
     return stream > streams.newest || isViewTooNarrow ? { kind: "open", stream, view, time } : undefined;
   }
 
-  /** Removes records older than a day. Call it periodically. */
+  /** Removes records older than a day. Call it periodically. An unchanged partition is read only when one is due. */
   trim(): void {
-    const { readyTerm, streams, descriptor: { partition } } = this.#state;
+    const { readyTerm, visibleIndex, streams, descriptor: { partition } } = this.#state;
     if (readyTerm === 0 || this.#isBusy || streams.shards.length === 0) return;
     const time = this.#deps.clock.wallNow();
     const latest = time - streamRetentionMs;
+    const oldest = this.#oldest;
+    if (oldest?.readyTerm === readyTerm && oldest.visibleIndex === visibleIndex && oldest.time > latest) return;
     const { end } = streamRange(partition);
     const iterator = this.#deps.engine.iterate({ start: streamRecordKey(partition, streams.trimmed + 1), end });
     iterator.next(rangeChunkBytes, (pairs) => {
       const through = lastExpired(pairs, time);
+      const times = [
+        ...pairs.map(({ value }) => timeOfRecord(value)), ...streams.shards.map(({ closed }) => closed?.at ?? Infinity),
+      ];
+      this.#oldest = { time: times.reduce((one, other) => Math.min(one, other)), readyTerm, visibleIndex };
       iterator.close();
       const hasOldShard = streams.shards.some(({ closed }) => closed !== undefined && closed.at <= latest);
       if (through === undefined && !hasOldShard) return;

@@ -13,7 +13,7 @@ test("each command is read with its targets", () => {
     assert.deepEqual(parse(`${action} az-1 node-2`), { ...act, action });
   }
   assert.deepEqual(parse("cut az-1 node-2 --from az-3"), { ...act, action: "cut", from: "az-3" });
-  assert.deepEqual(parse("status --json"), { kind: "status", json: true, where: nowhere });
+  assert.deepEqual(parse("status --json"), { kind: "status", json: true, all: false, where: nowhere });
   assert.deepEqual(parse("capacity"), { kind: "capacity", json: false, where: nowhere });
   assert.deepEqual(parse("capacity --heat Orders/ByDate --minutes 60"),
     { kind: "heat", table: "Orders/ByDate", minutes: 60, json: false, where: nowhere });

@@ -109,3 +109,16 @@ test("the time since a node's start is not shown as the duration of another stat
     assert.match(text, /node-1 +(cut off|draining|silent) +- +41/);
   }
 });
+
+test("with many tables the status fits a screen and shows the impaired partition first, unless all are wanted", () => {
+  const [broken] = status.partitions as [PartitionView];
+  const { impaired: _impaired, ...healthy } = { ...broken, leader: "node-1", quorum: true };
+  const many = Array.from({ length: 300 }, (_, at) => ({ ...healthy, group: at + 2, table: `t-${at}`, bytes: 6000 + at }));
+  const partitions = [...many, broken];
+  const text = statusTable({ ...status, partitions, deletedTables: 7 }, { colour: false, now: 0 });
+  assert.ok(text.split("\n").length <= 30, text);
+  assert.match(text, /APPLIED\n1 +music .*\n301 +t-299 /);
+  assert.match(text, /largest 4 of 301 tables and indexes, and 6 of 301 partitions, impaired ones first. --all lists all/);
+  assert.match(text, /7 deleted tables keep their streams for up to a day/);
+  assert.equal(statusTable({ ...status, partitions }, { colour: false, now: 0, all: true }).match(/ t-\d+ /g)?.length, 300);
+});

@@ -177,6 +177,11 @@ export interface ClusterStatus {
   readonly others: readonly ProcessView[];
   readonly tables: readonly string[];
   readonly partitions: readonly PartitionView[];
+  /**
+   * The number of deleted tables, in all regions, that keep partitions for their streams; absent if there are none. No
+   * list or count of partitions includes them.
+   */
+  readonly deletedTables?: number;
   /** The replicas that the running nodes have found damaged; absent if there are none. */
   readonly damage?: readonly DamageView[];
   /** The groups that have lost a majority of their replicas permanently; absent if there are none. */

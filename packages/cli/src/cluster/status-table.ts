@@ -12,9 +12,14 @@ export interface TableOptions {
   readonly colour: boolean;
   /** The current time in milliseconds since 1970, for the FOR columns. */
   readonly now: number;
+  /** Whether every table and partition is listed, however many there are. */
+  readonly all?: boolean;
 }
 
 const repairLinesMax = 5;
+/** A cluster with more tables or partitions than `listedMax` gets an excerpt, which fits a screen. */
+const listedMax = { tables: 10, partitions: 40 } as const;
+const excerptRows = { tables: 4, partitions: 6 } as const;
 
 export function statusTable(status: ClusterStatus, options: TableOptions): string {
   const { regions = [] } = status;
@@ -27,14 +32,43 @@ export function statusTable(status: ClusterStatus, options: TableOptions): strin
     processTable([...status.routers, ...status.others], options),
     serviceTable(status, options),
     regions.length === 0 ? "" : `The tables and partitions of ${regions[0]?.name}:`,
-    sizeTable(status.partitions),
-    partitionTable(status.partitions, options),
+    ...dataTables(status.partitions, options),
+    deletedLine(status),
     repairLines(status, options),
     availabilityLine(status, options),
     problemLines({ ...status, zones, nodes }),
     ...status.problems,
   ];
   return `${sections.filter((section) => section !== "").join("\n\n")}\n`;
+}
+
+function dataTables(partitions: readonly PartitionView[], options: TableOptions): readonly string[] {
+  const tables = [...Map.groupBy(partitions.filter(({ table }) => table !== null), ({ table }) => table as string)];
+  const { length: ofUsers } = tables.filter(([name]) => !name.startsWith("$") && !name.includes("/"));
+  if (options.all === true || (ofUsers <= listedMax.tables && partitions.length <= listedMax.partitions)) {
+    return [sizeTable(tables), partitionTable(partitions, options)];
+  }
+  const largest = tables.toSorted(([, left], [, right]) => bytesOf(right) - bytesOf(left)).slice(0, excerptRows.tables);
+  const worst = partitions.toSorted((left, right) => urgencyOf(right) - urgencyOf(left) || right.bytes - left.bytes)
+    .slice(0, excerptRows.partitions);
+  const note = `These are the largest ${largest.length} of ${tables.length} tables and indexes, and ${worst.length} of `
+    + `${partitions.length} partitions, impaired ones first. --all lists all.`;
+  return [sizeTable(largest), partitionTable(worst, options), note];
+}
+
+/** Ranks a partition for an excerpt. Of the healthy ones, the control plane comes first. */
+function urgencyOf({ quorum, leader, impaired, splitting, group }: PartitionView): number {
+  const signs = [group === 0, splitting !== null, impaired !== undefined, leader === null, !quorum];
+  return signs.lastIndexOf(true);
+}
+
+function bytesOf(partitions: readonly PartitionView[]): number {
+  return partitions.reduce((sum, { bytes }) => sum + bytes, 0);
+}
+
+function deletedLine({ deletedTables: count }: ClusterStatus): string {
+  if (count === undefined) return "";
+  return `${count === 1 ? "1 deleted table keeps its" : `${count} deleted tables keep their`} streams for up to a day.`;
 }
 
 function availabilityLine({ availability }: ClusterStatus, { colour }: TableOptions): string {
@@ -100,14 +134,12 @@ function serviceTable({ service }: ClusterStatus, { colour }: TableOptions): str
 }
 
 /** Returns a row for each table and global index. */
-function sizeTable(partitions: readonly PartitionView[]): string {
-  const ofTables = partitions.filter((partition) => partition.table !== null);
-  const byTable = Map.groupBy(ofTables, (partition) => partition.table as string);
-  if (byTable.size === 0) return "";
-  const rows = [...byTable].toSorted(([left], [right]) => (left < right ? -1 : 1)).map(([name, parts]) => [
+function sizeTable(tables: readonly (readonly [string, readonly PartitionView[]])[]): string {
+  if (tables.length === 0) return "";
+  const rows = tables.toSorted(([left], [right]) => (left < right ? -1 : 1)).map(([name, parts]) => [
     name, String(parts.length), String(parts.filter(({ splitting }) => splitting !== null).length),
     String(parts.reduce((sum, { items }) => sum + items, 0)),
-    bytesText(parts.reduce((sum, { bytes }) => sum + bytes, 0)),
+    bytesText(bytesOf(parts)),
   ]);
   return textTable(["TABLE", "PARTITIONS", "SPLITTING", "ITEMS", "SIZE"], rows);
 }

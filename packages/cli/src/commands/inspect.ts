@@ -15,16 +15,18 @@ const eventKinds = [
 export const status = defineCommand({
   name: "status",
   summary: "Show zones, nodes, routers, instances, partitions and leaders",
-  flags: { ...jsonFlag, ...whereFlags },
+  details: "With more than 10 tables or 40 partitions, it lists only a few. The JSON always has all.",
+  flags: { all: { description: "List every table and partition" }, ...jsonFlag, ...whereFlags },
   examples: [
     ["azimuth status", "Show the local cluster"],
     ["azimuth status --json --console http://127.0.0.1:8080", "Show a cluster in containers, as JSON"],
   ],
-  parse: ({ flags }) => ({ kind: "status", json: flags.json === true, where: parseWhere(flags) }),
-  async run(context, { json, where }) {
+  parse: ({ flags }) =>
+    ({ kind: "status", json: flags.json === true, all: flags.all === true, where: parseWhere(flags) }),
+  async run(context, { json, all, where }) {
     const { statusTable } = await import("../cluster/status-table.ts");
     const found = await (await connect(context, where)).statusWithService();
-    context.print(json ? jsonText(found) : statusTable(found, { colour: context.colour, now: context.now() }));
+    context.print(json ? jsonText(found) : statusTable(found, { colour: context.colour, now: context.now(), all }));
   },
 });
 

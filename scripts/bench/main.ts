@@ -5,6 +5,7 @@
 //   npm run bench -- --against COMMIT[,COMMIT]               the same, with the clusters of other commits
 //   npm run bench -- --failover 50 [--against COMMIT]        the slowest write after each of so many kills
 //   npm run bench -- --idle 1024 [--against COMMIT]          the CPU time of idle systems that hold so many MB
+//   npm run bench -- --tables 2500 [--seconds 60]            many small tables: their creation, idle CPU and a crash
 //   npm run bench -- --sustained 5 [--against COMMIT]        a put's mean cost over so many minutes, beside etcd
 //   npm run bench -- --overload FILE [--against COMMIT]      served against offered load, beside etcd, plotted as HTML
 //   npm run bench -- --bursts 4 [--against COMMIT]           so many seconds of each largest request, sent at once
@@ -77,7 +78,7 @@ import {
 type Labelled = System & { readonly label: string; readonly root: string };
 type NumberFlag =
   | "seconds" | "rounds" | "connections" | "partitions" | "items" | "soak" | "pause" | "starts" | "repair"
-  | "failover" | "idle" | "agreement" | "sustained" | "bursts";
+  | "failover" | "idle" | "agreement" | "sustained" | "bursts" | "tables";
 
 interface Setting {
   readonly label: string;
@@ -108,7 +109,7 @@ const flagTypes = {
   drill: { type: "boolean", default: false },
   "long-drill": { type: "boolean", default: false }, "long-recording": { type: "boolean", default: false },
   partitions: text, items: text, soak: text, pause: text, starts: text, repair: text, sustained: text, without: text,
-  overload: text, bursts: text, beside: text, page: { type: "boolean", default: false },
+  tables: text, overload: text, bursts: text, beside: text, page: { type: "boolean", default: false },
   only: text, operations: text, seconds: text, rounds: text, connections: text,
   json: text, profile: text, directory: text, against: text, failover: text, idle: text, agreement: text,
 } as const;
@@ -116,6 +117,7 @@ const flagTypes = {
 const otherModes = [
   "record", "access", "encryption", "tls", "traces", "equal", "regions", "search", "suite", "soak", "repair",
   "service", "long-drill", "long-recording", "experiments", "agreement", "capacity-model", "node-costs", "scripts",
+  "tables",
 ] as const;
 // This mode has its own options, and needs no load generator.
 if (process.argv.includes("--full-size")) {
@@ -157,6 +159,10 @@ const latencySeconds = 1;
 const syncedAppendsCount = 500;
 const functionsShown = 45;
 const [idleMegabytes] = numbersOf("idle");
+const [tableCount] = numbersOf("tables");
+if (tableCount !== undefined && (!Number.isInteger(tableCount) || tableCount < 2)) {
+  exitWithUsageError(`--tables takes a whole number from 2, not "${flags.tables}"`);
+}
 const commits = await readCommits();
 
 const directory = mkdtempSync(join(flags.directory ?? tmpdir(), "azimuth-bench-"));
@@ -253,6 +259,10 @@ async function bench(): Promise<void> {
   if (flags.experiments || flags.scripts || flags["node-costs"] || flags.agreement) return benchExperiments();
   if (flags["capacity-model"]) return (await import("./experiments/capacity-model-time.ts")).measureCapacityModel(say);
   if (flags.failover !== undefined) return reportFailover();
+  if (tableCount !== undefined) {
+    const run = { tables: tableCount, seconds: numberOf("seconds", 60), say, isInterrupted: () => interrupted };
+    return (await import("./many-tables.ts")).measureManyTables(run);
+  }
   if (flags.drill) return reportDrill();
   if (flags.calls) return reportCalls();
   if (flags.suite) return reportSuite();

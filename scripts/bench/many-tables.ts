@@ -1,0 +1,130 @@
+// npm run bench -- --tables N: measures what many small tables cost, on real processes. It creates them one after the
+// other with two items each, compares the idle CPU time with that of an empty cluster in the same seconds, and then
+// kills the node with the most leaders. CPU time is that of all processes of a cluster, including its console.
+import { setTimeout as wait } from "node:timers/promises";
+import { startCluster, type Cluster } from "@azimuth/cli/start-cluster.ts";
+import { recordedPids } from "@azimuth/local-cluster/local-files.ts";
+import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
+import { DynamoConnection } from "./dynamo-client.ts";
+import { requestFor } from "./operations.ts";
+import { cpuMicroseconds, memoryMegabytes } from "./processes.ts";
+
+export interface ManyTablesRun {
+  readonly tables: number;
+  /** The length of the idle measurement. */
+  readonly seconds: number;
+  say(line: string): void;
+  isInterrupted(): boolean;
+}
+
+type Send = (operation: string, input: object) => Promise<void>;
+
+const batchTables = 100;
+/** The pause before the idle measurement, in which the last tables get their first scrub. */
+const settleMs = 40_000;
+const writersAtOnce = 32;
+const requestMsMax = 60_000;
+const retryPauseMs = 20;
+
+export async function measureManyTables(run: ManyTablesRun): Promise<void> {
+  const options = { singleProcess: false, inMemory: false };
+  await using empty = await startCluster(options);
+  await using full = await startCluster(options);
+  const names = Array.from({ length: run.tables }, (_, number) => `Table-${number}`);
+  await measureCreation(run, full, names);
+  await measureIdle(run, { empty, full });
+  await empty.stop();
+  await measureCrash(run, full, names);
+}
+
+async function measureCreation(run: ManyTablesRun, cluster: Cluster, names: readonly string[]): Promise<void> {
+  const size = Math.min(batchTables, Math.floor(names.length / 2));
+  /** The CPU seconds before each table, and after the last. */
+  const used = [cpuSeconds(cluster)];
+  await withConnection(run, cluster, async (send) => {
+    for (const TableName of names) {
+      await send("CreateTable", {
+        TableName, BillingMode: "PAY_PER_REQUEST", AttributeDefinitions: [{ AttributeName: "id", AttributeType: "S" }],
+        KeySchema: [{ AttributeName: "id", KeyType: "HASH" }],
+      });
+      await send("DescribeTable", { TableName });
+      for (const id of ["a", "b"]) await send("PutItem", { TableName, Item: { id: { S: id } } });
+      const count = used.push(cpuSeconds(cluster)) - 1;
+      if (count % batchTables !== 0) continue;
+      const cost = used[count]! - used[count - batchTables]!;
+      run.say(`tables ${count - batchTables + 1} to ${count}: ${cost.toFixed(1)} CPU seconds`);
+    }
+  });
+  const [first, last] = [used[size]! - used[0]!, used.at(-1)! - used.at(-1 - size)!];
+  run.say(`the last ${size} tables cost ${last.toFixed(1)} CPU seconds and the first ${first.toFixed(1)}: `
+    + `${(last / first).toFixed(2)} times as much (aim: at most 2)`);
+}
+
+async function measureIdle(run: ManyTablesRun, { empty, full }: Record<"empty" | "full", Cluster>): Promise<void> {
+  await pause(run, settleMs);
+  const [emptyBefore, fullBefore, began] = [cpuSeconds(empty), cpuSeconds(full), performance.now()];
+  await pause(run, run.seconds * 1000);
+  const percent = (seconds: number): number => (100_000 * seconds) / (performance.now() - began);
+  const [without, withTables] = [percent(cpuSeconds(empty) - emptyBefore), percent(cpuSeconds(full) - fullBefore)];
+  run.say(`idle, ${run.tables} tables use ${withTables.toFixed(1)}% of a core and none ${without.toFixed(1)}%: `
+    + `${(withTables / without).toFixed(2)} times as much (aim: at most 2)`);
+  const memory = (cluster: Cluster) => pidsOf(cluster).reduce((sum, pid) => sum + memoryMegabytes(pid), 0).toFixed(0);
+  run.say(`memory: ${memory(full)} MB with the tables, ${memory(empty)} MB without`);
+}
+
+/** The writes themselves take time, so the same writes are first timed without a crash. */
+async function measureCrash(run: ManyTablesRun, cluster: Cluster, names: readonly string[]): Promise<void> {
+  const secondsOf = async (before: () => void): Promise<string> => {
+    const left = [...names];
+    const began = performance.now();
+    before();
+    await Promise.all(Array.from({ length: writersAtOnce }, () => withConnection(run, cluster, async (send) => {
+      for (let TableName = left.pop(); TableName !== undefined; TableName = left.pop()) {
+        await send("PutItem", { TableName, Item: { id: { S: "a" } } });
+      }
+    })));
+    return ((performance.now() - began) / 1000).toFixed(1);
+  };
+  const healthy = await secondsOf(() => {});
+  // The groups go quiet again.
+  await pause(run, 5000);
+  const { nodes } = await (await fetch(`${cluster.console}/api/status`)).json() as ClusterStatus;
+  const { name, leading, pid } = nodes.reduce((most, node) => (node.leading > most.leading ? node : most));
+  if (pid === null) throw new Error(`${name} does not run`);
+  const crashed = await secondsOf(() => process.kill(pid, "SIGKILL"));
+  run.say(`${name} was killed with ${leading} leaders: every table had taken a write after ${crashed} s `
+    + `(aim: at most 3), and after ${healthy} s without a crash`);
+}
+
+/** Gives `work` a function that repeats a request until it succeeds. */
+async function withConnection(run: ManyTablesRun, cluster: Cluster, work: (send: Send) => Promise<void>) {
+  const { hostname: host, port } = new URL(cluster.endpoint);
+  const connection = new DynamoConnection({ ...cluster.credentials, region: cluster.region, host, port: Number(port) });
+  try {
+    await work(async (operation, input) => {
+      for (const until = performance.now() + requestMsMax; ; await wait(retryPauseMs)) {
+        if (run.isInterrupted()) throw new Error("interrupted");
+        const { status, body } = await connection.send(requestFor(operation, input));
+        // An attempt that timed out may have created the table.
+        if (status === 200 || body.includes("ResourceInUseException")) return;
+        if (performance.now() > until) throw new Error(`${operation} returned ${status}: ${body}`);
+      }
+    });
+  } finally {
+    connection.close();
+  }
+}
+
+async function pause(run: ManyTablesRun, ms: number): Promise<void> {
+  for (const until = performance.now() + ms; performance.now() < until; await wait(250)) {
+    if (run.isInterrupted()) throw new Error("interrupted");
+  }
+}
+
+function cpuSeconds(cluster: Cluster): number {
+  return cpuMicroseconds(pidsOf(cluster)) / 1e6;
+}
+
+function pidsOf({ directory }: Cluster): readonly number[] {
+  return recordedPids(directory).map(({ pid }) => pid);
+}

@@ -824,6 +824,9 @@ components:
               leader: { type: [string, "null"] }
               quorum: { type: boolean }
               items: { type: integer }
+        deletedTables:
+          type: integer
+          description: The deleted tables that keep partitions for their streams; `partitions` omits those.
         problems: { $ref: "#/components/schemas/Strings" }
         service:
           type: object

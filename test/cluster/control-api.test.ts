@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, beforeEach, test } from "node:test";
 import { DynamoDB, type CreateTableInput } from "@aws-sdk/client-dynamodb";
+import { DynamoDBStreams } from "@aws-sdk/client-dynamodb-streams";
 import { startCluster, type Cluster } from "@azimuth/cli/start-cluster.ts";
 import { createConsole } from "@azimuth/console/console.ts";
 import { findingTypes } from "@azimuth/drills/spec/ignore-rules.ts";
@@ -65,6 +66,22 @@ test("a reset ends all faults, restarts processes, and empties every replica and
   await db.updateTable({ TableName, DeletionProtectionEnabled: true });
   await api.post("/api/reset", { tables: "drop" });
   assert.deepEqual((await db.listTables({})).TableNames, []);
+});
+
+test("a deleted table's stream has no rows in the status or the metrics, and a reset removes it", async () => {
+  const streams = new DynamoDBStreams(cluster.clientOptions);
+  for (const tables of ["empty", "drop"]) {
+    await db.createTable({ ...orders, TableName: "Gone", StreamSpecification: { StreamEnabled: true, StreamViewType: "KEYS_ONLY" } });
+    await db.deleteTable({ TableName: "Gone" });
+    await api.post("/api/reset", { tables: "keep" });
+    const status = await api.get("/api/status");
+    assert.equal(status.deletedTables, 1);
+    assert.doesNotMatch(JSON.stringify(status) + await (await fetch(`${cluster.console}/metrics/all`)).text(), /\$deleted/);
+    assert.equal((await streams.listStreams({})).Streams?.length, 1);
+    await api.post("/api/reset", { tables });
+    assert.deepEqual((await streams.listStreams({})).Streams, []);
+  }
+  streams.destroy();
 });
 
 test("a restore returns items and definitions to the snapshot, and passes response faults by", async () => {

@@ -85,3 +85,14 @@ test("a deleted table leaves its partitions for a day, under no name that a clie
   assert.ok(plane.plan("retired", "retired").includes("DeleteTable"));
   assert.deepEqual(plane.state.partitionsOf(1), []);
 });
+
+test("a reset removes a deleted table with its streams, but not while its deletion waits for its partitions", () => {
+  const plane = streamed();
+  plane.run({ operation: "DeleteTable", name: "orders" });
+  plane.run({ operation: "DropDeletedTables" });
+  assert.equal(plane.state.partitions.size, 2);
+  assert.deepEqual(plane.plan("retired", "retired"), ["replicas-gone"]);
+  assert.deepEqual(plane.run({ operation: "DropDeletedTables" }), { tablesLeft: 0 });
+  assert.deepEqual(plane.plan(), ["replicas-gone"]);
+  assert.deepEqual([plane.state.tables.size, plane.state.partitions.size], [0, 0]);
+});

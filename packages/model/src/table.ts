@@ -281,3 +281,14 @@ export function isBeingRestored({ status, restored }: TableDefinition): boolean 
 export function isNewReplica({ status, global }: TableDefinition): boolean {
   return status === "CREATING" && global !== undefined;
 }
+
+const deletedTablePrefix = "$deleted-";
+
+/** Names the record that a deleted table keeps for its streams. Statuses, events and metrics omit its partitions. */
+export function deletedTableName(tableId: number): string {
+  return `${deletedTablePrefix}${tableId}`;
+}
+
+export function isDeletedTableName(name: string | null | undefined): boolean {
+  return name?.startsWith(deletedTablePrefix) === true;
+}

@@ -1,5 +1,6 @@
 // Collects from all routers and nodes the capacity that tables, indexes and partitions have consumed, and how often
 // they exceeded a limit. `azimuth capacity` and the console show the report.
+import { isDeletedTableName } from "@azimuth/model/table.ts";
 import type { FetchJson } from "./http.ts";
 import { listAt, numberAt, stringAt } from "./json-fields.ts";
 import type { Member } from "./members.ts";
@@ -119,7 +120,7 @@ export async function collectCapacity(fetchJson: FetchJson, sources: CapacitySou
 function usageOfReplica(group: unknown): readonly PartitionUsage[] {
   const { metered } = group as { readonly metered?: unknown };
   const [partition, table] = [numberAt(group, "group"), stringAt(group, "table")];
-  if (metered === undefined || partition === null || table === null) return [];
+  if (metered === undefined || partition === null || table === null || isDeletedTableName(table)) return [];
   const count = (name: string): number => numberAt(metered, name) ?? 0;
   return [{
     partition, table, readUnits: count("readUnits"), writeUnits: count("writeUnits"),

@@ -3,6 +3,7 @@
 // because the status exists to show what is broken. Responses are read field by field, so that a process of another
 // version cannot break the view.
 import { bytesText } from "@azimuth/foundation/bytes-text.ts";
+import { isDeletedTableName } from "@azimuth/model/table.ts";
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import { powerLossExit, type AgentReport } from "./agent-commands.ts";
 import type { FetchJson } from "./http.ts";
@@ -11,6 +12,7 @@ import type {
   ZoneView,
 } from "./cluster-status.ts";
 import { Absences } from "./status/absences.ts";
+import { withoutDeletedTables } from "./status/deleted-tables.ts";
 import { findCuts, type Cuts, type PeerReport } from "./status/find-cuts.ts";
 import { grayFailureProblems, grayFailuresIn, slowZoneProblems } from "./status/gray-failures.ts";
 import { missingCopyProblems, missingMemberProblems } from "./status/healing.ts";
@@ -27,6 +29,8 @@ export interface Sources extends RegionalMembers {
   /** host:port of each host agent. */
   readonly agents: readonly string[];
   readonly timeoutMs: number;
+  /** Whether the partitions that deleted tables keep for their streams are listed. */
+  readonly listsDeletedTables?: boolean;
 }
 
 /** How long a process may take to connect with the others after its start. */
@@ -57,12 +61,14 @@ export async function collectStatus(
   ]);
   const regionOf = async (region: string | undefined) => {
     const members = membersIn(listed, region);
-    const nodes = nodeResponses.filter(({ member }) => members.nodes.includes(member));
+    const whole = nodeResponses.filter(({ member }) => members.nodes.includes(member));
+    const { nodes: shown, deletedTables } = withoutDeletedTables(whole);
+    const nodes = sources.listsDeletedTables === true ? whole : shown;
     const routers = routerResponses.filter(({ member }) => members.routers.includes(member));
     const { brokenLinks, ...details } = regionDetails({ nodes, routers }, agents, at, absences);
     const asking = { fetchJson, timeoutMs: sources.timeoutMs, region };
-    const { partitions, ...integrity } = await assessDamage(asking, { nodes, routers }, details.partitions);
-    return { details: { ...details, partitions }, routers, brokenLinks, ...integrity };
+    const { partitions, ...integrity } = await assessDamage(asking, { nodes: whole, routers }, details.partitions);
+    return { details: { ...details, partitions }, routers, brokenLinks, deletedTables, ...integrity };
   };
   const assessed = await Promise.all((sources.regions ?? [undefined]).map((region) => regionOf(region?.name)));
   const regions = sources.regions && await Promise.all(sources.regions.map(async (region, position) => {
@@ -73,6 +79,7 @@ export async function collectStatus(
   const { details: first, brokenLinks } = assessed[0]!;
   const damage = assessed.flatMap((region) => region.damage);
   const lost = assessed.flatMap((region) => region.lost);
+  const deletedTables = assessed.reduce((sum, region) => sum + region.deletedTables, 0);
   const routers = regions?.flatMap((region) => region.routers) ?? first.routers;
   const known = new Set([...nodeResponses, ...routerResponses].map(({ member }) => member.name));
   const others = [...agents.reports.values()].filter(({ name }) => !known.has(name)).map(otherView);
@@ -82,6 +89,7 @@ export async function collectStatus(
     cluster: sources.cluster,
     endpoint: gateway ?? routers.find(({ endpoint }) => endpoint !== null)?.endpoint ?? null,
     zones: first.zones, nodes: first.nodes, routers, others, tables: first.tables, partitions: first.partitions,
+    ...(deletedTables > 0 && { deletedTables }),
     ...(damage.length > 0 && { damage }),
     ...(lost.length > 0 && { lost }),
     ...(brokenLinks.length > 0 && { brokenLinks }),
@@ -113,7 +121,8 @@ function regionDetails(
   const unseen = processes.filter((node) => respondsOnlyToRouters(node, routers)).map(({ name }) => name);
   const down = processes.filter(({ name, state }) => state !== "running" && !unseen.includes(name));
   const reported = partitionViews(responses.nodes, cuts, unseen);
-  const unreported = unreportedPartitions(responses.routers.map(({ body }) => body), reported, down);
+  const unreported = unreportedPartitions(responses.routers.map(({ body }) => body), reported, down)
+    .filter(({ table }) => !isDeletedTableName(table));
   const partitions = [...reported, ...unreported].toSorted(byTableAndRange);
   const nodes = responses.nodes.map((response, position) => ({
     ...nodeView(response, processes[position]!, partitions),
@@ -266,7 +275,7 @@ function zoneStateOf(members: readonly NodeView[], cutOffFrom: readonly string[]
 
 function tableNames(routers: readonly StatusResponse[]): readonly string[] {
   const names = routers.flatMap(({ body }) => textsAt(body, "tables", "name"));
-  return [...new Set(names)].toSorted();
+  return [...new Set(names)].filter((name) => !isDeletedTableName(name)).toSorted();
 }
 
 /** `unseen` are the nodes that respond only to routers. */

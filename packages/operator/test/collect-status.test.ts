@@ -320,3 +320,16 @@ test("a partition that lacks a copy is a problem, with its progress, until the n
   assert.deepEqual(await problemsWith({}, { voters: [1, 2, 4100] }), []);
   assert.deepEqual(await problemsWith({}, { voters: [1, 2] }), ["1 partition has fewer than 3 copies."]);
 });
+
+test("a deleted table is only counted, although a node still knows it by its name, unless its replicas differ", async () => {
+  const deleted = (role: string) => ({ ...group(role, 4, 20), table: "$deleted-1" });
+  const replies = {
+    ...whole, "http://n1:1/status": node(1, deleted("follower")), "http://n2:1/status": node(2, deleted("leader")),
+    "http://r1:1/status": { tables: [{ name: "$deleted-1" }] },
+  };
+  const { tables, partitions, deletedTables, problems, nodes } = await collectStatus(answering(replies), sources, 1);
+  assert.deepEqual([tables, partitions, deletedTables, problems, nodes[0]?.replicas], [[], [], 1, [], 0]);
+  assert.equal((await collectStatus(answering(replies), { ...sources, listsDeletedTables: true }, 1)).partitions.length, 1);
+  const disputed = { ...node(1, deleted("follower")), scrub: { disputed: [{ group: 7, sides: [["node-1"], ["node-2"]] }] } };
+  assert.equal((await collectStatus(answering({ ...replies, "http://n1:1/status": disputed }), sources, 1)).partitions.length, 1);
+});

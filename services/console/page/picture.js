@@ -12,7 +12,7 @@ import { summaryOf, summaryOfIncident, summaryOfRegions, withAvailability, withU
 /** @typedef {PartitionView & { index: string | null, accent: string, isUnderReplicated?: boolean }} ShownPartition */
 /**
  * A table with its partitions and those of its global indexes. `items` and `bytes` are the table's own. A system
- * table belongs to a service such as CloudWatch, or holds the stream of a deleted table.
+ * table belongs to a service such as CloudWatch.
  * @typedef {{ name: string, isControl: boolean, isSystem: boolean, partitions: ShownPartition[], items: number,
  *   bytes: number, leaderless: number }} ShownTable
  */

@@ -4,7 +4,7 @@
 import type { HeatHistory, HeatSpan } from "@azimuth/capacity/heat-history.ts";
 import { limitsOfTable } from "@azimuth/capacity/table-limits.ts";
 import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
-import type { Throughput } from "@azimuth/model/table.ts";
+import { isDeletedTableName, type Throughput } from "@azimuth/model/table.ts";
 import type { Replicas } from "./replicas/replicas.ts";
 import { findByName, nameOf } from "./status.ts";
 import { splitReason } from "@azimuth/cluster/events/describe-event.ts";
@@ -30,7 +30,8 @@ export function heatOf(
   { table: wanted, ceiling }: { readonly table: string | undefined; readonly ceiling: Throughput },
   replicas: Replicas | undefined,
 ): NodeHeat {
-  const tables = history.used().map((tableId) => nameOf(follower, tableId)).filter((name) => name !== undefined);
+  const tables = history.used().map((tableId) => nameOf(follower, tableId)).filter((name) => name !== undefined)
+    .filter((name) => !isDeletedTableName(name));
   const found = findByName(follower, wanted ?? "");
   const spans = found === undefined ? [] : history.of(found.id).map((span) => {
     const layout = keyLayoutOf(found.table, found.id);

@@ -1,8 +1,9 @@
 // A node's metrics for Prometheus. They are computed from its status at each request, so they cost nothing in
 // between. Replicas and tables that the node no longer has disappear from them, because the names of tables are
-// labels and would add up.
+// labels and would add up. So do the partitions that a deleted table keeps for its streams.
 import { showingOnly } from "@azimuth/foundation/metrics/snapshots.ts";
 import type { Metrics } from "@azimuth/foundation/metrics.ts";
+import { isDeletedTableName } from "@azimuth/model/table.ts";
 import { createHealingMetrics } from "./metrics/healing-metrics.ts";
 import { createSignalMetrics } from "./metrics/signal-metrics.ts";
 import type { NodeStatus } from "./status.ts";
@@ -53,7 +54,8 @@ export function createNodeMetrics(metrics: Metrics): (status: NodeStatus) => voi
   const bytes = gauge("azimuth_partition_bytes", "Bytes of items in a partition", partitionLabels);
   const measureSignals = createSignalMetrics(metrics);
   const measureHealing = createHealingMetrics(metrics);
-  return (status) => {
+  return (whole) => {
+    const status = { ...whole, groups: whole.groups.filter(({ table }) => !isDeletedTableName(table)) };
     measureHealing(status);
     measureSignals(status);
     revision.set(status.revision);

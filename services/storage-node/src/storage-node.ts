@@ -38,6 +38,7 @@ import { ClusterConnection } from "@azimuth/cluster/connection.ts";
 import { ExpiredCounts } from "@azimuth/cluster/expired-counts.ts";
 import { createDispatcher, type BatchDispatcher, type Dispatcher } from "@azimuth/cluster/delivery/dispatch.ts";
 import type { RootKey } from "@azimuth/cluster/control/commands.ts";
+import type { ControlResult } from "@azimuth/cluster/control/control-client.ts";
 import { executeInstruction, instructionTopic } from "@azimuth/cluster/control/instructions.ts";
 import { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
 import { createNodeNames, nodesKnownTo, type NodeNames } from "@azimuth/cluster/map/node-names.ts";
@@ -175,6 +176,8 @@ export interface StorageNode {
   isArchiveEncrypted(): boolean;
   /** Records in the control plane that the archive is encrypted. `done` gets the reason if that failed. */
   noteArchiveEncrypted(done: (failure: string | undefined) => void): void;
+  /** Asks the control plane to remove some of the deleted tables that are kept for their streams. */
+  dropDeletedTables(done: (result: ControlResult) => void): void;
   /** Returns the replica counts of every node, according to this node's map. */
   copies(): readonly NodeCopies[];
   /** Starts or continues an operator's scrubs of the groups that this node leads. */
@@ -199,6 +202,7 @@ export interface StorageNode {
 }
 
 const controlDeadlineMs = 10_000;
+const dropDeadlineMs = 3000;
 const partitionDeadlineMs = 1500;
 const defaultHeatWindowMs = 60_000;
 const incarnationBytes = 16;
@@ -682,6 +686,11 @@ class NodeProcess implements StorageNode {
     const options = { trace: "", deadlineMs: controlDeadlineMs, isIdempotent: true };
     this.#connection.controlClient.send({ operation: "ArchiveEncrypted" }, options, (response) =>
       done(response.status === "ok" ? undefined : response.reason));
+  }
+
+  dropDeletedTables(done: (result: ControlResult) => void): void {
+    const options = { trace: "", deadlineMs: dropDeadlineMs, isIdempotent: true };
+    this.#connection.controlClient.send({ operation: "DropDeletedTables" }, options, done);
   }
 
   action(request: NodeRequest, done: (response: NodeResponse) => void): void {

@@ -40,3 +40,10 @@ test("a replica that catches up shows its bytes, then its entries, and then noth
     ['azimuth_healing_remaining_entries{group="1"} 5']);
   assert.deepEqual(await shown(), []);
 });
+
+test("the partition of a deleted table has no series", async () => {
+  const metrics = createPrometheusMetrics({ labels: {}, processMetrics: false });
+  const groups = [{ group: 1, table: "$deleted-1", applied: 5, commit: 6, items: 0, bytes: 0, metered: { writeUnits: 1 } }];
+  createNodeMetrics(metrics)({ revision: 1, log: { bytes: 0 }, groups } as unknown as NodeStatus);
+  assert.doesNotMatch(await metrics.expose(), /^azimuth_\w+\{/m);
+});

@@ -58,7 +58,8 @@ export function encryptCluster(deps: LocalDeps, keyFile: string | undefined): Pr
 async function untilUpToDate({ fetchJson, wait, print, line }: LocalDeps, cluster: LocalCluster): Promise<void> {
   let commitByGroup = new Map<number, number>();
   for (let polls = 1; ; polls++) {
-    const { nodes, partitions } = await collectStatus(fetchJson, { ...cluster, timeoutMs: statusMs }, Date.now());
+    const sources = { ...cluster, timeoutMs: statusMs, listsDeletedTables: true };
+    const { nodes, partitions } = await collectStatus(fetchJson, sources, Date.now());
     const broken = nodes.find(({ state, isCut }) => isCut || (state !== "running" && state !== "silent"));
     if (broken !== undefined) {
       throw new CommandError(`${broken.name} is ${broken.isCut ? "cut off" : broken.state}, and encrypting needs ` +

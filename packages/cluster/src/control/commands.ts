@@ -95,6 +95,11 @@ export interface ArchiveEncryptedCommand {
   readonly operation: "ArchiveEncrypted";
 }
 
+/** Removes some of the deleted tables that are kept for their streams. Repeat it until no table is left. */
+export interface DropDeletedTablesCommand {
+  readonly operation: "DropDeletedTables";
+}
+
 /**
  * An event that the autoadmin reports. Each is checked against the current state, so a repeated or late one has no
  * effect.
@@ -231,7 +236,7 @@ export type ControlCommand =
   | CreateCredentialCommand | DeleteCredentialCommand | ChangeAccountCommand
   | BootstrapCommand | TableEventCommand | ArchiveEventCommand | IndexEventCommand | StartReplacementCommand
   | CancelReplacementCommand | RecordMembershipCommand | StartSplitCommand | RecordSplitCommand
-  | ScaleCommand | JoinGlobalTableCommand | GlobalTableEventCommand;
+  | ScaleCommand | JoinGlobalTableCommand | GlobalTableEventCommand | DropDeletedTablesCommand;
 
 /** Any request to the control plane's leader. */
 export type ControlRequest = ControlCommand | DrawCapacityCommand;
@@ -247,6 +252,8 @@ export interface ControlOutcome extends TableCommandOutcome {
   readonly accountVersion?: number;
   /** For ListTables: a map revision that includes every change acknowledged before the command. */
   readonly mapRevision?: number;
+  /** For DropDeletedTables: the number of tables that a later command can remove. */
+  readonly tablesLeft?: number;
   /** For DrawCapacity: the leased capacity. */
   readonly grants?: Grants;
   /** True if the command came too late and changed nothing. */

@@ -19,6 +19,7 @@ const operations: Readonly<Record<ControlRequest["operation"], true>> = {
   SetResourcePolicy: true,
   Bootstrap: true,
   ArchiveEncrypted: true,
+  DropDeletedTables: true,
   TableEvent: true,
   IndexEvent: true,
   ForgetNode: true,

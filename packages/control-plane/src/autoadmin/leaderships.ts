@@ -15,12 +15,16 @@ export interface Led {
   readonly load: number;
 }
 
-/** Groups partitions by their leader's node. The control plane's group is included only if its node is draining. */
+/**
+ * Groups partitions by their leader's node. The control plane's group and the partitions of deleted tables are included
+ * only if that node is draining.
+ */
 export function groupsByLeader(view: ClusterView): Map<number, Led[]> {
   const ledByNode = new Map<number, Led[]>();
   for (const record of view.state.groups()) {
     const { leader } = view.group(record.partition);
-    if (leader === undefined || (isControlGroup(record) && !isOnDrainingNode(view, leader))) continue;
+    const isBalanced = !isControlGroup(record) && view.state.tables.get(record.tableId)?.formerName === undefined;
+    if (leader === undefined || (!isBalanced && !isOnDrainingNode(view, leader))) continue;
     const node = nodeOfReplica(leader.replica);
     const led = ledByNode.get(node) ?? [];
     ledByNode.set(node, led);

@@ -22,6 +22,7 @@ import { decideTagResource, decideUntagResource } from "./tags.ts";
 import { decideSetInsights } from "./insights.ts";
 import { decideArchiveEvent } from "./recovery.ts";
 import { decideRestoreFailed } from "./restore.ts";
+import { decideDropDeletedTables } from "./streams/drop-deleted-tables.ts";
 import { decideKinesisDestination } from "./streams/kinesis-destination.ts";
 import { decideScale, decideSetScaling } from "./scaling.ts";
 import { decideRecordSplit, decideStartSplit } from "./split.ts";
@@ -48,6 +49,8 @@ function decideByOperation(state: ControlState, command: ControlCommand, context
       return decideCreateTable(state, command, context);
     case "DeleteTable":
       return decideDeleteTable(state, command, context);
+    case "DropDeletedTables":
+      return decideDropDeletedTables(state);
     case "DescribeTable":
       return decideDescribeTable(state, command, context);
     case "ListTables":

@@ -47,7 +47,9 @@ function factsOf(state: ControlState, effect: ControlEffect): readonly EventFact
       return nodeFacts(state, state.nodes.get(id), effect.kind === "put" ? effect.value : undefined);
     case "partition": {
       const before = state.group(id);
-      return before === undefined || effect.kind === "delete" ? [] : partitionFacts(state, before, effect.value);
+      if (before === undefined || effect.kind === "delete") return [];
+      const isOfDeletedTable = state.tables.get(before.tableId)?.formerName !== undefined;
+      return isOfDeletedTable ? [] : partitionFacts(state, before, effect.value);
     }
     default:
       return [];

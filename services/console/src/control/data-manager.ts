@@ -9,6 +9,7 @@ import type { Service } from "@azimuth/operator/signed-client.ts";
 import { awaitReplicas, awaitRequests, awaitService } from "./await-cluster.ts";
 import { ClusterData, type SavedData } from "./cluster-data.ts";
 import { ControlError } from "./control-error.ts";
+import { dropDeletedTables } from "./drop-deleted-tables.ts";
 import type { Observations, ObservationsDeps } from "./observations.ts";
 import { openDatabase, openForDeclaredTables } from "./open-database.ts";
 import { readMembers, readOptionalText, readText } from "./read-members.ts";
@@ -78,6 +79,8 @@ export class DataManager {
       // The control plane serves this only after its leader has confirmed a quorum.
       const tables = await data.listTables();
       if (action === "drop") await data.drop();
+      const mayHaveDeleted = status.deletedTables !== undefined || (action === "drop" && tables.length > 0);
+      if (action !== "keep" && mayHaveDeleted) await dropDeletedTables(deps, sources);
       const items = action === "empty" ? await data.empty() : 0;
       const declared = action === "keep" ? [] : deps.declaredTables?.() ?? [];
       if (declared.length > 0) {

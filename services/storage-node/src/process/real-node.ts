@@ -5,6 +5,7 @@
 import type { EncryptedStore } from "@azimuth/archive/encrypted-store.ts";
 import { StoreProblem } from "@azimuth/archive/object-store.ts";
 import { openEncryptedArchive } from "@azimuth/archive/real-buckets.ts";
+import type { ControlResult } from "@azimuth/cluster/control/control-client.ts";
 import { ActiveFaults } from "@azimuth/faults/active-faults.ts";
 import { faultsRoute } from "@azimuth/faults/faults-route.ts";
 import { createFaultyClock } from "@azimuth/faults/faulty-clock.ts";
@@ -182,6 +183,11 @@ function adminRoutes(node: StorageNode, transport: StreamTransport, metrics: Pro
         if (request === undefined) resolve(unreadableNodeAction);
         else node.action(request, resolve);
       }),
+    "POST /drop-deleted-tables": async () => {
+      const result = await new Promise<ControlResult>((resolve) => node.dropDeletedTables(resolve));
+      if (result.status === "ok") return { status: 200, json: { tablesLeft: result.outcome.tablesLeft } };
+      return { status: 503, json: { error: `the control plane does not respond: ${result.reason}` } };
+    },
     "POST /split": ({ query }: AdminRequest) =>
       new Promise<SplitResponse>((resolve) => {
         const request = splitRequestIn(query);

@@ -1,8 +1,10 @@
 // Records the elections and catch-ups of this node's replicas in its journal, with the names of their tables and nodes.
+// The partitions of deleted tables have no events.
 import type { OfPartition } from "@azimuth/cluster/events/cluster-event.ts";
 import type { EventJournal } from "@azimuth/cluster/events/event-journal.ts";
 import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
 import type { NodeNames } from "@azimuth/cluster/map/node-names.ts";
+import { isDeletedTableName } from "@azimuth/model/table.ts";
 import { nodeOfReplica, type ReplicaEvents } from "@azimuth/replication/host-api.ts";
 import type { Replicas } from "./replicas.ts";
 import { nameOf } from "../status.ts";
@@ -20,8 +22,13 @@ export function createReplicaEvents({ journal, node, follower, names, replicas }
   return {
     elected(group, election) {
       const previous = names.nameOf(nodeOfReplica(election.previous)) ?? null;
-      journal.record({ kind: "election", ...election, ...subjectOf(group), node, previous });
+      const subject = subjectOf(group);
+      if (isDeletedTableName(subject.table)) return;
+      journal.record({ kind: "election", ...election, ...subject, node, previous });
     },
-    caughtUp: (group, catchUp) => journal.record({ kind: "catch-up", ...catchUp, ...subjectOf(group), node }),
+    caughtUp(group, catchUp) {
+      const subject = subjectOf(group);
+      if (!isDeletedTableName(subject.table)) journal.record({ kind: "catch-up", ...catchUp, ...subject, node });
+    },
   };
 }

@@ -6,7 +6,9 @@
 // table that is seen in DELETING is a record without partitions; it is gone when every partition has dropped the items,
 // so nobody can read or write them under a name that may be another table's by then.
 import type { StreamChange } from "@azimuth/model/table-commands.ts";
-import type { StreamDefinition, TableArchiving, StreamView, TableDefinition } from "@azimuth/model/table.ts";
+import {
+  deletedTableName, type StreamDefinition, type TableArchiving, type StreamView, type TableDefinition,
+} from "@azimuth/model/table.ts";
 import { isStreamKept, isWritten } from "@azimuth/streams/limits.ts";
 import { latestStream, needsWholeChanges } from "@azimuth/streams/table-streams.ts";
 
@@ -79,7 +81,7 @@ export function keptAfterDeletion(
   const local = indexes?.filter(({ kind }) => kind === "local");
   return withoutStream({
     tableId, uuid, attributes, key, createdAt, tableClass,
-    name: `$deleted-${tableId}`, formerName: table.name, status: "ACTIVE", billingMode: "PAY_PER_REQUEST",
+    name: deletedTableName(tableId), formerName: table.name, status: "ACTIVE", billingMode: "PAY_PER_REQUEST",
     throughput: { readUnits: 0, writeUnits: 0 }, deletionProtection: false, tags: {},
     ...(streams.length === 0 ? {} : { streams }), ...(archived === undefined ? {} : { archiving: archived }),
     // Changes that are not delivered to Kinesis yet will still be delivered.

@@ -130,6 +130,7 @@ export class DrillManager {
       const service = await this.#access.open();
       if (typeof service === "string") return failure(503, service);
       const { startDrill } = await import("@azimuth/drills/run/timed/run-drill.ts");
+      const { drillMsMax } = await import("@azimuth/drills/spec/file/drill-file.ts");
       const { reportHtml } = await import("@azimuth/drills/report/report-html.ts");
       const claim = await this.#claim(drill.name);
       if (typeof claim === "string") return failure(409, claim);
@@ -138,7 +139,10 @@ export class DrillManager {
       const seeded = isSeed(seed) ? { ...drill, seed } : drill;
       const progress = startDrill(deps, seeded, isByHand ? { meanwhile: () => untilChecked } : {});
       const run = { id: this.#nextId(), source: "console", drill, isByHand, progress, verdict: undefined } as const;
-      const archived = progress.verdict.finally(() => claim.release()).then((verdict) => {
+      // A manual drill that was forgotten would keep its faults, its load and its claim for ever.
+      const limit = isByHand ? this.#deps.clock.after(drillMsMax, () => this.check()) : undefined;
+      const ended = progress.verdict.finally(() => limit?.cancel());
+      const archived = ended.finally(() => claim.release()).then((verdict) => {
         this.#run = undefined;
         this.archive.add(viewOf({ ...run, verdict }, this.#deps.clock.wallNow()), () => reportHtml(verdict));
       });

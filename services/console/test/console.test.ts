@@ -5,8 +5,10 @@ import { TrafficReader } from "@azimuth/drills/run/timed/traffic-reader.ts";
 import type { RecordedRequests } from "@azimuth/operator/request-record.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
+import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { FetchJson, FetchOptions, FetchResult } from "@azimuth/operator/http.ts";
 import type { ActionReply } from "@azimuth/operator/act-on-processes.ts";
+import { until } from "../../../test/wait.ts";
 import { createConsole } from "../src/console.ts";
 import type { DrillView } from "../src/drill-view.ts";
 import { formatMembers, parseMembers } from "@azimuth/operator/members.ts";
@@ -145,7 +147,7 @@ test("members are read back as they were written, and errors are reported", () =
   }
 });
 
-test("a manual drill runs until its verdict is asked for, one at a time, and its report is a page of its own", async () => {
+test("a manual drill runs until its verdict is asked for or for an hour, one at a time, and its report is a page of its own", async () => {
   const kept: string[] = [];
   const fetchJson: FetchJson = async (url, { method }) => {
     const reply = (body: unknown, status = 200) => ({ kind: "reply", status, body }) as const;
@@ -155,8 +157,14 @@ test("a manual drill runs until its verdict is asked for, one at a time, and its
     if (method === "POST" && url.startsWith("http://router:1/requests")) kept.push(url);
     return reply({ router: "router-1", run: "1", detail: "full", now: Date.now(), missed: 0, requests: [] });
   };
+  const dueAfterHour = new Set<() => void>();
+  const after: Clock["after"] = (delayMs, callback) => {
+    if (delayMs !== 3_600_000) return deps.clock.after(delayMs, callback);
+    dueAfterHour.add(callback);
+    return { cancel: () => void dueAfterHour.delete(callback) };
+  };
   const handler = createConsole({
-    ...deps, fetchJson, metrics: async () => "", pageFile: () => undefined,
+    ...deps, clock: { ...deps.clock, after }, fetchJson, metrics: async () => "", pageFile: () => undefined,
     builtInDrills: () => [{ name: "one", text: "name: one\ndescription: It rests." }, { name: "wrong", text: "name: 1: 2" }],
   }, {
     cluster: "c", nodes: [], agents: ["agent:1"], routers: parseMembers("router-1==router:1"), timeoutMs: 100,
@@ -178,6 +186,13 @@ test("a manual drill runs until its verdict is asked for, one at a time, and its
   const report = await get("/api/drills/report");
   assert.match(String(report.body), /^<!doctype html>/);
   assert.match(report.headers?.["content-security-policy"] ?? "", /^default-src 'none'/);
+
+  assert.equal(dueAfterHour.size, 0, "the limit of a drill that has ended must not end the next one");
+  assert.equal((await post("/api/drills", { load: null })).status, 200);
+  assert.equal(dueAfterHour.size, 1);
+  for (const end of dueAfterHour) end();
+  const runs = async () => ((await get("/api/drills/runs")).body as { runs: readonly DrillView[] }).runs;
+  await until("the forgotten drill has its verdict", async () => (await runs()).filter(({ outcome }) => outcome !== null).length === 2);
 });
 
 test("a drill elsewhere reads the record of all routers here, and makes them record full requests", async () => {

@@ -20,6 +20,10 @@
 # All processes are one image, and only node-1 builds it: `docker compose` builds all services at once, and several that
 # build one tag collide. docker-compose 1.29 takes one service after another, so the others come after node-1.
 
+x-logging: &logging
+  driver: json-file
+  options: {max-size: 10m, max-file: "2"}
+
 x-process: &process
   image: azimuth
   # The image is not in any registry.
@@ -27,6 +31,7 @@ x-process: &process
   init: true
   restart: unless-stopped
   stop_grace_period: 15s
+  logging: *logging
   depends_on: [node-1]
 
 x-node: &node
@@ -91,6 +96,7 @@ x-client: &client
 x-shop: &shop
   image: azimuth-shop
   pull_policy: never
+  logging: *logging
   profiles: [shop]
   environment:
     SHOP_FLAW: "${SHOP_FLAW:-}"
@@ -225,6 +231,7 @@ services:
     pull_policy: never
     profiles: [command-line]
     entrypoint: [azimuth]
+    logging: *logging
     init: true
     # The command changes to the owner of the folder.
     user: "0"
@@ -291,6 +298,7 @@ services:
 
   prometheus:
     image: prom/prometheus:v2.55.1
+    logging: *logging
     profiles: [monitoring]
     restart: unless-stopped
     volumes:
@@ -301,6 +309,7 @@ services:
 
   grafana:
     image: grafana/grafana:11.3.0
+    logging: *logging
     profiles: [monitoring]
     restart: unless-stopped
     environment:

@@ -193,3 +193,9 @@ test("a router records requests unless it has --no-record or the older --record 
   const record = (...more: string[]) => parseRouterArguments([...words, ...more], {}).config.record;
   assert.deepEqual([record(), record("--no-record"), record("--record", "off")], ["outline", "off", "off"]);
 });
+
+test("Docker rotates the log of every container", () => {
+  for (const [name, service] of readComposeServices()) {
+    assert.partialDeepStrictEqual(service, { logging: { options: { "max-size": "10m", "max-file": "2" } } }, name);
+  }
+});

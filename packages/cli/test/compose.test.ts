@@ -223,3 +223,15 @@ test("the files of --env-file replace .env, in their order, and the printed comm
   assert.match(output, /127.0.0.1:8090[^]*--env-file a.env --env-file b.env up/);
   assert.match((await compose(files, "api", "--env-file", "c.env")).output, /there is no file c.env/);
 });
+
+test("Docker rotates the logs of all Azimuth's containers, and the project's services keep their own setting", async () => {
+  const scripts = "volumes: [./init:/etc/localstack/init/ready.d]";
+  const localStack = project.replace("amazon/dynamodb-local:2.5.2", `localstack/localstack\n    ${scripts}`);
+  for (const [file, ...words] of [[project], [project, "--single-process"], [localStack]] as const) {
+    const { services, output } = await compose(file, "web", ...words);
+    assert.ok(services, output);
+    for (const [name, { image, logging }] of Object.entries<{ image?: string; logging?: { options: object } }>(services)) {
+      assert.deepEqual(logging?.options, image === "azimuth" ? { "max-size": "10m", "max-file": "2" } : undefined, name);
+    }
+  }
+});

@@ -30,9 +30,9 @@ export function readOwnServices(): Readonly<Record<string, OwnService>> {
   };
   return Object.fromEntries(Object.entries(services).map(([name, service]) => {
     const { build: _build, depends_on: _order, ...rest } = service;
-    const { networks = ["default"], volumes, environment, healthcheck } = rest;
+    const { networks = ["default"], volumes, environment, healthcheck, logging } = rest;
     return [name, {
-      ...rest, ...(environment && { environment: shared(environment) }),
+      ...rest, logging: shared(logging), ...(environment && { environment: shared(environment) }),
       ...(healthcheck !== undefined && { healthcheck: shared(healthcheck) }),
       ...(volumes && { volumes: volumes.map((volume) => (/^\w/.test(volume) ? `azimuth-${volume}` : volume)) }),
       networks: (Array.isArray(networks) ? networks : Object.keys(networks))

@@ -78,7 +78,7 @@ function planEndpoint(request: OverrideRequest): PlannedService {
 }
 
 function planOtherServices(request: OverrideRequest, { name, port, service }: Emulator): readonly PlannedService[] {
-  const { image, pull_policy: pullPolicy, init } = request.own("balancer");
+  const { image, pull_policy: pullPolicy, init, logging } = request.own("balancer");
   const instance = request.programs.find(({ kind }) => kind === "emulator")?.instances[0];
   const controlled = instance && controlledAs(service, instance);
   const networks = [...Object.keys(networksOf(service.written)), backbone, ...(controlled ? [sharedNetwork] : [])];
@@ -92,7 +92,7 @@ function planOtherServices(request: OverrideRequest, { name, port, service }: Em
   return !copiesTables(request) ? [others] : [others, {
     name: tablesJobName, comment: `It copies the tables that the scripts of ${name} create into the cluster.`,
     fields: {
-      image, pull_policy: pullPolicy, init, healthcheck: { disable: true }, networks: [backbone],
+      image, pull_policy: pullPolicy, init, logging, healthcheck: { disable: true }, networks: [backbone],
       command: `deploy/compose/copy-tables.ts --from http://${others.name}:${port} --to http://${name}:${port}`,
       depends_on: { [name]: healthy(), [others.name]: { condition: "service_started" } },
     },

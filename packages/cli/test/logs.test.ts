@@ -7,6 +7,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { test, type TestContext } from "node:test";
+import { logBytesMax, maybeRotateLog } from "@azimuth/foundation/logging/real-log-rotation.ts";
+import { LogFile } from "../src/logs/log-file.ts";
 import { azimuth } from "./run-azimuth.ts";
 
 const time = (second: number): string => new Date(second * 1_000).toISOString();
@@ -45,6 +47,30 @@ test("a log of many chunks, with a line longer than one, is read completely and 
   const { messages } = clusterWithLogs(t, { "node-1": all.map((message, index) => line(index, message)).join("") });
   assert.deepEqual(await messages(""), all);
   assert.deepEqual(await messages("--tail 1500"), all.slice(-1_500));
+});
+
+test("the lines from before a rotation come first", async (t) => {
+  const { path, messages } = clusterWithLogs(t, { "node-1": line(4, "d"), "node-2": line(2, "b") });
+  writeFileSync(`${path("node-1")}.1`, line(1, "a") + line(3, "c"));
+  assert.deepEqual(await messages(""), ["a", "b", "c", "d"]);
+  for (const count of [0, 1, 2, 3, 4]) {
+    assert.deepEqual(await messages(`node-1 -n ${count}`), ["a", "c", "d"].slice(Math.max(0, 3 - count)));
+  }
+});
+
+test("a log that is followed across rotations yields each line once", (t) => {
+  const path = clusterWithLogs(t, {}).path("node-1");
+  const file = new LogFile(path);
+  for (const round of [1, 2]) {
+    appendFileSync(path, `${"x".repeat(logBytesMax)}\n`);
+    assert.equal(file.read().length, 1);
+    appendFileSync(path, `before ${round}\n`);
+    maybeRotateLog(path);
+    appendFileSync(path, `after ${round}\n`);
+    assert.deepEqual([file.read(), file.read(), file.read()], [[`before ${round}`], [`after ${round}`], []]);
+  }
+  writeFileSync(path, "new\n");
+  assert.deepEqual(file.read(), ["new"]);
 });
 
 test("a readable line shows its fields, indents a stack trace and cannot control the terminal", async (t) => {

@@ -9,8 +9,8 @@ import type { AgentReport, ProcessAction, ProcessesReply } from "@azimuth/operat
 import type { FetchJson } from "@azimuth/operator/http.ts";
 import { createFetchJson } from "@azimuth/operator/http-client.ts";
 import { compileCache, processEnvironment, programArguments } from "./installation.ts";
-import { agentName, readLocalCluster, tlsFolder, writePid } from "./local-files.ts";
-import { tlsFlag, type LocalCluster } from "./local-plan.ts";
+import { readLocalCluster, tlsFolder, writePid } from "./local-files.ts";
+import { agentName, tlsFlag, type LocalCluster } from "./local-plan.ts";
 import { regionAgentName } from "./region-plan.ts";
 
 const queryTimeoutMs = 1_000;

@@ -25,11 +25,10 @@ import { killOrphans } from "./orphans.ts";
 import { lenientTableWarnings, withLeniencyAdvice } from "./lenient-tables.ts";
 import { agentReport, allProcesses, askAgent, fetchJsonOf, spawnAgent } from "./local-agent.ts";
 import {
-  agentName, forgetInMemoryData, hasEmptyPlan, makeDirectory, readLocalCluster, tlsFolder, writeCredentials,
-  writeLocalCluster,
+  forgetInMemoryData, hasEmptyPlan, makeDirectory, readLocalCluster, tlsFolder, writeCredentials, writeLocalCluster,
   type Credentials,
 } from "./local-files.ts";
-import { localTopology, planLocalCluster, startingFile, type LocalCluster } from "./local-plan.ts";
+import { agentName, localTopology, planLocalCluster, startingFile, type LocalCluster } from "./local-plan.ts";
 import { choosePorts } from "./local-ports.ts";
 import { checkRegionsOfStart, furtherRegionsOf, withFirstRegion } from "./region-plan.ts";
 import { savedOptions, withRememberedOptions } from "./saved-options.ts";

@@ -13,9 +13,6 @@ export interface Credentials {
   readonly secretAccessKey: string;
 }
 
-/** The base name of the host agent's log file and pid file. */
-export const agentName = "agent";
-
 const ignoreAll = "# Made by Azimuth: the data of a local cluster, with its secret key.\n*\n";
 
 const clusterFile = (directory: string): string => join(directory, "cluster.json");

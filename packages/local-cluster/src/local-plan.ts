@@ -14,6 +14,8 @@ import {
 } from "./process-specs.ts";
 import { furtherTopology, regionAgentName } from "./region-plan.ts";
 
+/** The base name of the host agent's log file and pid file. */
+export const agentName = "agent";
 export const localHost = "127.0.0.1";
 const everyHost = "0.0.0.0";
 /** The folder in the data directory in which backups are stored without `--archive`, and its bucket name. */
@@ -100,6 +102,8 @@ export interface LocalCluster extends RegionalMembers {
   readonly ports: LocalPorts;
   /** All ports of the cluster, which the agent reserves while a process is down. */
   readonly heldPorts: readonly number[];
+  /** The agent's own log. Absent in older plans. */
+  readonly logFile?: string;
   readonly processes: readonly ProcessSpec[];
   /** The further regions that have a process of their own, in which an agent runs their services. */
   readonly regionAgents?: readonly RegionAgent[];
@@ -165,6 +169,7 @@ export function planLocalCluster(input: PlanInput): LocalCluster {
     ...members,
     ports,
     heldPorts: allPorts(ports),
+    logFile: join(input.directory, "logs", `${agentName}.log`),
     processes: [
       ...services.map((spec) => processOf(input, spec, isSingleProcess(options))),
       ...regionAgents.map((agent) => regionProcess(input, agent)),

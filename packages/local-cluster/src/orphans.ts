@@ -6,8 +6,8 @@ import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
-import type { LocalCluster } from "./local-plan.ts";
-import { agentName, forgetPids, recordedPids } from "./local-files.ts";
+import { agentName, type LocalCluster } from "./local-plan.ts";
+import { forgetPids, recordedPids } from "./local-files.ts";
 
 const pollMs = 10;
 

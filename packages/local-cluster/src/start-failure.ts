@@ -43,7 +43,9 @@ export class StartLogs {
   /** Returns the error for an unexpected exit. `how` is the exit code or signal. */
   failure(name: string, how: string): ProcessEnded {
     const path = this.path(name);
-    const output = existsSync(path) ? readFileSync(path).subarray(this.#sizes.get(name) ?? 0).toString("utf8") : "";
+    const [log, before] = [existsSync(path) ? readFileSync(path) : Buffer.alloc(0), this.#sizes.get(name) ?? 0];
+    // A log that has become shorter was rotated.
+    const output = log.subarray(log.length < before ? 0 : before).toString("utf8");
     const message = messageFor(output, this.#directory) ?? lowSpaceWarning(this.#directory) ??
       `${name} exited while starting (${how})`;
     return new ProcessEnded(message, path, output);

@@ -2,10 +2,13 @@
 // life cycle of the processes, not the database in them.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import fs, { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import fs, {
+  appendFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { test, type TestContext } from "node:test";
+import { logBytesMax } from "@azimuth/foundation/logging/real-log-rotation.ts";
 import { createFetchJson } from "@azimuth/operator/http-client.ts";
 import { until } from "../../../test/wait.ts";
 import { agentReport } from "../src/local-agent.ts";
@@ -95,6 +98,16 @@ test("the first start on an older version's cluster says that its root key shoul
   assert.equal(await warnings(), 0);
   writeLocalCluster(options.directory, { ...readLocalCluster(options.directory)!, tls: undefined });
   assert.deepEqual([await warnings(), await warnings()], [1, 0]);
+});
+
+test("the agent rotates every log while the cluster runs, including its own", async (context) => {
+  const options = setUp(context);
+  await startLocalCluster(options);
+  const logs = readdirSync(join(options.directory, "logs")).map((name) => join(options.directory, "logs", name));
+  assert.equal(logs.length, 6);
+  for (const log of logs) appendFileSync(log, "x".repeat(logBytesMax));
+  await until("all logs are rotated", () => logs.every((log) => statSync(log).size < logBytesMax));
+  for (const log of logs) assert.ok(statSync(`${log}.1`).size >= logBytesMax, log);
 });
 
 const linuxOnly = { skip: process.platform === "linux" ? false : "reads /proc" };

@@ -15,6 +15,7 @@ import { join } from "node:path";
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
+import { maybeRotateLog } from "@azimuth/foundation/logging/real-log-rotation.ts";
 import { makeFolders } from "@azimuth/foundation/real-folders.ts";
 import type RocksDB from "rocksdb-native";
 import { silentIterator, type Engine, type WriteOperation } from "./engine.ts";
@@ -31,6 +32,9 @@ const tableBlockBytes = 8192;
 const bloomBitsPerKey = 10;
 const backgroundJobsMax = 2;
 const ownLogPattern = /^[0-9]+\.log$/;
+/** At each opening, RocksDB gives such a name to its LOG, the file of its messages. It would keep a thousand. */
+const oldMessagesPattern = /^LOG\.old\.[0-9]+$/;
+const messagesCheckMs = 60_000;
 /** Operations in one native write batch; what exceeds it waits for the next. */
 const operationsPerWriteMax = 4096;
 
@@ -78,11 +82,19 @@ async function openDatabase({ path, writeBufferBytes }: RocksDbEngineOptions): P
 
 /**
  * Removes RocksDB's own log. If another process has the directory open, that does it no harm, because it never reads
- * that log either.
+ * that log either. The messages from before the last opening are removed too.
  */
 function removeOwnLog(path: string): void {
   makeFolders(path);
   for (const name of readdirSync(path)) if (ownLogPattern.test(name)) rmSync(join(path, name), { force: true });
+  for (const name of readdirSync(path)) if (oldMessagesPattern.test(name)) rmSync(join(path, name), { force: true });
+}
+
+/** Rotates the LOG until the returned function is called. The binding does not offer `max_log_file_size`. */
+function rotateMessages(path: string): () => void {
+  let start = 0;
+  const timer = setInterval(() => (start = maybeRotateLog(join(path, "LOG"), start)), messagesCheckMs).unref();
+  return () => clearInterval(timer);
 }
 
 interface QueuedWrite {
@@ -90,7 +102,7 @@ interface QueuedWrite {
   readonly done: () => void;
 }
 
-function createEngine(database: RocksDB, { clock, log, onFatal }: RocksDbEngineOptions): RocksDbEngine {
+function createEngine(database: RocksDB, { path, clock, log, onFatal }: RocksDbEngineOptions): RocksDbEngine {
   const calls = createNativeCalls(onFatal);
   const snapshots = new Snapshots(database, clock);
   const compactor = new Compactor({ database, clock, log, calls, snapshots });
@@ -98,6 +110,7 @@ function createEngine(database: RocksDB, { clock, log, onFatal }: RocksDbEngineO
   const reader = createRocksDbReader(readerDeps);
   const writer = createWriter(database, calls, compactor);
   const flush = createFlusher(database, calls);
+  const stopRotation = rotateMessages(path);
   let closing = false;
   let closed = false;
   let closeWaiters: (() => void)[] = [];
@@ -167,12 +180,14 @@ function createEngine(database: RocksDB, { clock, log, onFatal }: RocksDbEngineO
       closing = true;
       compactor.stop();
       calls.closeIterators();
+      stopRotation();
       return calls.whenIdle(closeNative);
     },
     abandon(done) {
       closing = true;
       compactor.stop();
       calls.closeIterators();
+      stopRotation();
       calls.whenIdleOrFailed(() => void database.close().then(done, done));
     },
   };

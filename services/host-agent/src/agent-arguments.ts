@@ -18,6 +18,8 @@ export interface Manifest {
   readonly run: string;
   /** The ports on 127.0.0.1 that stay reserved for these processes while they are down. */
   readonly heldPorts?: readonly number[];
+  /** The file that receives the agent's own output, if the agent is to rotate it. */
+  readonly logFile?: string;
   readonly processes: readonly ProcessSpec[];
 }
 

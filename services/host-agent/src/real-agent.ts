@@ -1,5 +1,6 @@
 // Starts a host agent with its HTTP server and its reservations of ports, and then its processes. The agent's own
-// process (main.ts) and the single-process cluster both use it.
+// process (main.ts) and the single-process cluster both use it. The agent also rotates the log files of its manifest.
+import { maybeRotateLog } from "@azimuth/foundation/logging/real-log-rotation.ts";
 import type { ProcessScope } from "@azimuth/foundation/scope/process-scope.ts";
 import { checkTlsFolder } from "@azimuth/foundation/tls/real-certificates.ts";
 import type { Login } from "@azimuth/foundation/tls/real-login.ts";
@@ -31,6 +32,7 @@ export interface RealAgentConfig {
 
 const shutdownOrder = ["balancer", "gateway", "request-router", "storage-node"];
 const restartDelayMs = 1_000;
+const logCheckMs = 5_000;
 
 /** Rejects if the agent cannot listen. `ended` is called after the response to POST /shutdown has been sent. */
 export async function startAgent(
@@ -41,7 +43,9 @@ export async function startAgent(
   checkTlsFolder(tls?.folder);
   // The ports that stay reserved for stopped processes, by binding their UDP twins (twin-ports.ts).
   const held = new Set<number>();
-  const holdPorts = (latest: Manifest): Manifest => {
+  let current = manifest;
+  const adopt = (latest: Manifest): Manifest => {
+    current = latest;
     const { heldPorts = [] } = latest;
     holdTwins(deps, "127.0.0.1", heldPorts.filter((port) => !held.has(port)));
     for (const port of heldPorts) held.add(port);
@@ -49,7 +53,7 @@ export async function startAgent(
   };
   const agent = createHostAgent(
     // An agent without a manifest has one process, and a container of its own.
-    { ...deps, ...(readManifest ? { readManifest: () => holdPorts(readManifest()) } : { readCpuLimit }) },
+    { ...deps, ...(readManifest ? { readManifest: () => adopt(readManifest()) } : { readCpuLimit }) },
     { name, run: manifest.run, specs: manifest.processes, stopLimitMs, restartDelayMs, shutdownOrder }, ended,
   );
   const metrics = createLazyMetrics(async () => {
@@ -66,8 +70,14 @@ export async function startAgent(
   }).catch((error: Error) => {
     throw new Error(`cannot listen on ${listen}: ${error.message}`, { cause: error });
   });
-  holdPorts(manifest);
+  adopt(manifest);
+  rotateLogs(manifest);
+  if (readManifest !== undefined) deps.clock.every(logCheckMs, () => rotateLogs(current));
   await agent.startAll();
   log.info("agent ready", { listen: server.address, processes: manifest.processes.length });
   return agent;
+}
+
+function rotateLogs(manifest: Manifest): void {
+  for (const { logFile } of [manifest, ...manifest.processes]) if (logFile !== undefined) maybeRotateLog(logFile);
 }

@@ -71,11 +71,12 @@ function followStderr(child: ChildProcess): () => Promise<string | null> {
   };
 }
 
-/** Returns the tail of what was written to a file after the offset `start`. */
+/** Returns the tail of what was written to a file after the offset `start`, or since it was rotated. */
 function readEnd(path: string, start: number): string {
   const file = openSync(path, "r");
   try {
-    const from = Math.max(start, fstatSync(file).size - outputTailBytesMax);
+    const { size } = fstatSync(file);
+    const from = Math.max(size < start ? 0 : start, size - outputTailBytesMax);
     const bytes = Buffer.alloc(outputTailBytesMax);
     return bytes.toString("utf8", 0, readSync(file, bytes, 0, bytes.length, from));
   } finally {

@@ -1,6 +1,8 @@
 // Reads the log file of one process line by line, while the process may still be appending to it. Only complete lines
 // are returned. A file that was truncated or replaced, as after `azimuth reset`, is read again from its start.
-import { closeSync, fstatSync, openSync, readSync } from "node:fs";
+// The lines that a rotation has moved to the older file come first, unless they have been read.
+import { closeSync, fstatSync, openSync, readSync, statSync } from "node:fs";
+import { rotatedLog } from "@azimuth/foundation/logging/real-log-rotation.ts";
 
 const chunkBytes = 64 * 1024;
 const newline = 0x0a;
@@ -10,16 +12,21 @@ export class LogFile {
   /** The offset of the first byte that has not been returned. */
   #offset = 0;
   /** The inode of the file that `#offset` refers to. */
-  #inode = 0;
+  #inode: number | undefined;
+  /** The older file, until it has been read. */
+  #older: LogFile | undefined;
+  /** When the older file was written, as of the last truncation. */
+  #rotatedAt: number | undefined;
 
   constructor(path: string) {
     this.#path = path;
+    this.#maybeOpenOlder();
   }
 
   /** Skips all but the last `count` complete lines. */
   seekToLast(count: number): void {
+    let remaining = count;
     this.#withFile((file, size) => {
-      let remaining = count;
       for (let end = size; end > 0; end -= chunkBytes) {
         const start = Math.max(0, end - chunkBytes);
         const chunk = readAt(file, start, end - start);
@@ -30,11 +37,15 @@ export class LogFile {
         }
       }
     });
+    this.#older?.seekToLast(Math.max(0, remaining));
   }
 
   /** Returns the next lines, about one chunk of them; none at the end of the file or if it does not exist. */
   read(): readonly string[] {
     return this.#withFile((file, size) => {
+      const older = this.#older?.read() ?? [];
+      if (older.length > 0) return older;
+      this.#older = undefined;
       for (let length = chunkBytes; ; length *= 2) {
         const chunk = readAt(file, this.#offset, Math.min(length, size - this.#offset));
         const end = chunk.lastIndexOf(newline);
@@ -45,6 +56,15 @@ export class LogFile {
         if (chunk.length < length) return [];
       }
     }) ?? [];
+  }
+
+  /** A new older file is a copy of this one, so the offset applies to it. */
+  #maybeOpenOlder(): void {
+    const rotatedAt = statSync(rotatedLog(this.#path), { throwIfNoEntry: false })?.mtimeMs;
+    if (rotatedAt === undefined || rotatedAt === this.#rotatedAt) return;
+    this.#rotatedAt = rotatedAt;
+    this.#older = new LogFile(rotatedLog(this.#path));
+    this.#older.#offset = this.#offset;
   }
 
   #withFile<Result>(use: (file: number, size: number) => Result): Result | undefined {
@@ -58,7 +78,8 @@ export class LogFile {
     }
     try {
       const { size, ino } = fstatSync(file);
-      if (ino !== this.#inode || size < this.#offset) this.#offset = 0;
+      if (size < this.#offset) this.#maybeOpenOlder();
+      if (ino !== (this.#inode ?? ino) || size < this.#offset) this.#offset = 0;
       this.#inode = ino;
       return use(file, size);
     } finally {

@@ -4,6 +4,7 @@
 import { closeSync, fstatSync, openSync, writeSync } from "node:fs";
 import { dirname } from "node:path";
 import { makeFolders } from "../real-folders.ts";
+import { maybeRotateLog } from "./real-log-rotation.ts";
 
 type Write = (text: string, done: (error?: Error | null) => void) => void;
 
@@ -55,6 +56,25 @@ export function createFileOutput(path: string): FileOutput {
     close() {
       if (isOpen) closeSync(descriptor);
       isOpen = false;
+    },
+  };
+}
+
+/** The characters between two checks of a file's size. */
+const checkEveryLength = 64 * 1024;
+
+/** Appends to a file that no host agent rotates, and rotates it. */
+export function createRotatingOutput(path: string): FileOutput {
+  const output = createFileOutput(path);
+  let uncheckedLength = Infinity;
+  return {
+    close: output.close,
+    write(lines) {
+      if ((uncheckedLength += lines.length) >= checkEveryLength) {
+        uncheckedLength = 0;
+        maybeRotateLog(path);
+      }
+      output.write(lines);
     },
   };
 }

@@ -3,7 +3,7 @@
 import { Writable } from "node:stream";
 import { createLogger, format, type Logger as Winston, transports } from "winston";
 import { stackOf, unexpectedMessage, type LogFields, type Logger } from "../logger.ts";
-import { createFileOutput, createStandardOutput, type LogOutput } from "./real-log-output.ts";
+import { createRotatingOutput, createStandardOutput, type LogOutput } from "./real-log-output.ts";
 
 export type LogLevel = "debug" | "info" | "warn" | "error";
 
@@ -33,7 +33,7 @@ export interface ClosableLogger extends Logger {
 
 export function createWinstonLogger(config: WinstonLoggerConfig): ClosableLogger {
   const { level, fields, file, output = createStandardOutput() } = config;
-  const outputs = file === undefined ? [output] : [output, createFileOutput(file)];
+  const outputs = file === undefined ? [output] : [output, createRotatingOutput(file)];
   const destinations = outputs.map((one) => new transports.Stream({ stream: streamTo(one), eol: "\n" }));
   const winston = createLogger({
     level,

@@ -4,7 +4,7 @@ import { runConsole } from "@azimuth/console/real-console.ts";
 import { startAdminServer } from "@azimuth/foundation/admin-server.ts";
 import { createErrorCounter } from "@azimuth/foundation/errors/real-error-counter.ts";
 import { createPrometheusMetrics } from "@azimuth/foundation/metrics.ts";
-import { createFileOutput } from "@azimuth/foundation/logging/real-log-output.ts";
+import { createRotatingOutput } from "@azimuth/foundation/logging/real-log-output.ts";
 import type { MemberHost, ProcessHost } from "@azimuth/operator/hosting/process-host.ts";
 import { createLineLogger } from "@azimuth/operator/line-logger.ts";
 import { runGateway } from "@azimuth/request-router/gateway/real-gateway.ts";
@@ -43,7 +43,7 @@ function memberHost(host: ProcessHost, streams: MemoryStreams, calls: DirectCall
       // The agent reports the metrics of the shared process, once.
       const metrics = createPrometheusMetrics({ labels: fields, processMetrics: false });
       const count = createErrorCounter(metrics, name);
-      const copy = file === undefined ? undefined : createFileOutput(file);
+      const copy = file === undefined ? undefined : createRotatingOutput(file);
       scope.onEnd(() => copy?.close());
       const write = (lines: string): void => {
         host.write(lines);

@@ -1,6 +1,7 @@
 // Delays the stop of a storage node until its partitions can spare it. Kubernetes updates the three zones' StatefulSets
 // at the same time, and disruption budgets do not apply to updates. So a node that was told to terminate keeps serving
 // until the other replicas of its partitions have caught up and none of them is about to stop (POST /prepare-stop).
+import { AwakeTime } from "@azimuth/foundation/awake-clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { stringAt } from "@azimuth/operator/json-fields.ts";
 import type { Supervised } from "./probes.ts";
@@ -29,10 +30,12 @@ export async function awaitTurn(deps: TurnDeps, timeoutMs: number): Promise<Turn
 }
 
 async function poll({ report, ask, log, now, wait, isUninstalled }: TurnDeps, deadline: number): Promise<Turn> {
+  const awake = new AwakeTime({ now }, unresponsiveMsMax / 3);
   let respondedAt = now();
   let lastReason: string | null = null;
   for (; now() < deadline; await wait(pollMs)) {
-    if (report().state !== "running" || now() - respondedAt > unresponsiveMsMax) return "not running";
+    awake.tick();
+    if (report().state !== "running" || awake.since(respondedAt) > unresponsiveMsMax) return "not running";
     const result = await ask("POST", "/prepare-stop");
     if (result.kind === "reply") {
       if ((result.body as { readonly mayStop?: unknown } | null)?.mayStop === true) return "granted";

@@ -591,8 +591,8 @@ export const harmlessMutations: readonly HarmlessMutation[] = [
   },
   {
     file: "packages/control-plane/src/autoadmin/observations.ts",
-    from: "observations.reports.has(node) && silence(node) < options.nodeLiveWithinMs;",
-    to: "observations.reports.has(node) && silence(node) <= options.nodeLiveWithinMs;",
+    from: "?.receivedAt ?? -Infinity) < options.nodeLiveWithinMs;",
+    to: "?.receivedAt ?? -Infinity) <= options.nodeLiveWithinMs;",
     reason: "Treating a node as unresponsive one millisecond earlier or later is not observable.",
   },
   {

@@ -18,6 +18,8 @@ import { ShardReader } from "./shard-reader.ts";
 export interface WorkerDeps {
   /** The clock must keep running while the process is paused, because leases depend on it. */
   readonly clock: Clock;
+  /** A clock that stands still while the process is paused, for the silence of other workers. */
+  readonly awakeClock: Clock;
   readonly log: Logger;
   readonly table: StateTable;
   /** A name that is unique among all workers, including earlier ones of this process. */
@@ -44,7 +46,7 @@ export class Worker {
 
   constructor(deps: WorkerDeps) {
     this.#deps = deps;
-    this.#sessions = new Sessions(deps.clock, deps.table, deps.name);
+    this.#sessions = new Sessions(deps.clock, deps.table, deps.name, deps.awakeClock);
   }
 
   add(consumer: Consumer): void {

@@ -46,7 +46,7 @@ class Bench {
   start(name: string, takes: (numbers: readonly number[]) => number = (numbers) => numbers.length): Worker {
     const clock = new ManualClock();
     this.clocks.push(clock);
-    const worker = new Worker({ clock, log: silentLogger, table: this.table, name });
+    const worker = new Worker({ clock, awakeClock: clock, log: silentLogger, table: this.table, name });
     worker.add({ id: "copy", source: this.stream, open: (shard) => ({
       wanted: 3,
       take: async (entries) => {

@@ -16,6 +16,7 @@ import { tableLimit } from "@azimuth/capacity/table-limit.ts";
 import { rulesOfTable } from "@azimuth/capacity/table-limits.ts";
 import { TokenBuckets } from "@azimuth/capacity/token-buckets.ts";
 import { assert } from "@azimuth/foundation/assert.ts";
+import { AwakeTime } from "@azimuth/foundation/awake-clock.ts";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
@@ -142,15 +143,20 @@ class GroupZero implements ControlPlane {
     this.#config = config;
     this.#machine = new ControlMachine(deps.engine);
     this.#clockJumps = new ClockJumpWatch(deps.clock);
+    const awake = new AwakeTime(deps.clock, 1.5 * config.autoadmin.planPeriodMs);
     this.#autoadmin = createAutoadmin({
       clock: deps.clock,
       agreedClock: deps.agreedClock,
       log: deps.log,
+      awakeMsSince: (time) => awake.since(time),
       previousPeak: (owner) => this.#tokenBuckets.previousPeak(owner, deps.clock.now()),
       run: (command, done) => this.#runPlanned(command, done),
       instruct: (node, instruction) => deps.instruct(node, instruction),
     }, config.autoadmin);
-    this.#timer = deps.clock.every(config.autoadmin.planPeriodMs, () => this.#plan());
+    this.#timer = deps.clock.every(config.autoadmin.planPeriodMs, () => {
+      awake.tick();
+      this.#plan();
+    });
     this.#scaleTimer = deps.clock.every(scalePeriodMs, () => this.#scale());
     this.#waitQueue = new WaitQueue(deps.clock, (waiting) => this.#enqueue(waiting));
   }

@@ -5,20 +5,18 @@
 //
 // A tick every `tickMs` shows that the process is running; between two ticks this clock advances by at most two tick
 // lengths. Timers are those of the underlying clock, so code that sets a deadline by `now` must check `now` again when
-// its timer fires.
+// its timer fires. `AwakeTime` is the same measure for a component that has ticks of its own.
 import type { Clock, Timer } from "./clock.ts";
 
 export interface AwakeClock extends Clock {
   /** Returns how late the recent ticks were, which shows that the process is short of CPU time. */
   lagMs(): number;
-  /** Stops the ticks, after which the clock no longer advances. */
+  /** Stops the ticks, after which the clock no longer notices a pause. */
   stop(): void;
 }
 
-const tickMs = 100;
-const tickMsMax = 2 * tickMs;
-
-export function createAwakeClock(clock: Clock): AwakeClock {
+export function createAwakeClock(clock: Clock, tickMs = 100): AwakeClock {
+  let tickMsMax = 2 * tickMs;
   let tickedAt = clock.now();
   let awakeAtTick = tickedAt;
   let lagMs = 0;
@@ -35,6 +33,59 @@ export function createAwakeClock(clock: Clock): AwakeClock {
     after: (delayMs, callback) => clock.after(delayMs, callback),
     every: (periodMs, callback) => clock.every(periodMs, callback),
     defer: (callback) => clock.defer(callback),
-    stop: () => ticks.cancel(),
+    stop() {
+      ticks.cancel();
+      tickMsMax = Infinity;
+    },
   };
+}
+
+/** The pauses that `since` remembers. Earlier ones count as time awake, so that a failure is found in the end. */
+const pausesMax = 256;
+
+/**
+ * Measures the time in which this process was able to run, for a failure detector: a paused process can hear nobody. It
+ * needs no timer, because its owner calls `tick` from periodic work that it has anyway.
+ */
+export class AwakeTime {
+  readonly #clock: Pick<Clock, "now">;
+  readonly #gapMsMax: number;
+  readonly #pauses: { readonly from: number; readonly to: number }[] = [];
+  #tickedAt: number;
+  #pausedMs = 0;
+
+  /** Of the time between two ticks, only `gapMsMax` counts. It must be longer than their period. */
+  constructor(clock: Pick<Clock, "now">, gapMsMax: number) {
+    this.#clock = clock;
+    this.#gapMsMax = gapMsMax;
+    this.#tickedAt = clock.now();
+  }
+
+  tick(): void {
+    const [from, to] = [this.#tickedAt + this.#gapMsMax, this.#clock.now()];
+    this.#tickedAt = to;
+    if (to <= from) return;
+    this.#pausedMs += to - from;
+    if (this.#pauses.push({ from, to }) > pausesMax) this.#pauses.shift();
+  }
+
+  /** Returns monotonic milliseconds that stand still during a pause, also before the tick that follows it. */
+  now(): number {
+    return this.#awakeUntil() - this.#pausedMs;
+  }
+
+  /** Returns the milliseconds awake since `time`, which is by the underlying clock. */
+  since(time: number): number {
+    let awakeMs = Math.max(0, this.#awakeUntil() - time);
+    for (let index = this.#pauses.length - 1; index >= 0; index--) {
+      const { from, to } = this.#pauses[index]!;
+      if (to <= time) break;
+      awakeMs -= to - Math.max(from, time);
+    }
+    return awakeMs;
+  }
+
+  #awakeUntil(): number {
+    return Math.min(this.#clock.now(), this.#tickedAt + this.#gapMsMax);
+  }
 }

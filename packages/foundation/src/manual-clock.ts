@@ -51,6 +51,11 @@ export class ManualClock implements Clock {
     this.#now = end;
   }
 
+  /** Lets time pass as in a paused process. The timers that have become due run late, at the next `advance`. */
+  pause(milliseconds: number): void {
+    this.#now += milliseconds;
+  }
+
   /** Runs all timers until none is left. It never returns if there is a periodic timer. */
   runAll(): void {
     while (this.#due.length > 0) this.advance(Math.max(0, Math.min(...this.#due.map(({ at }) => at)) - this.#now));

@@ -55,8 +55,10 @@ test("a process that hardly runs has more time for everything", () => {
   assert.equal(awake.now(), 500 + 10 * 200);
 });
 
-test("it can be stopped", () => {
-  const { awake, isCancelled } = setUp();
+test("once it is stopped, the deadlines of a shutdown still pass", () => {
+  const { awake, pass, isCancelled } = setUp();
   awake.stop();
+  pass(1000);
+  assert.equal(awake.now(), 1500);
   assert.ok(isCancelled());
 });

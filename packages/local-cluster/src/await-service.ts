@@ -4,6 +4,7 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as wait } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
+import { AwakeTime } from "@azimuth/foundation/awake-clock.ts";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import { collectStatus } from "@azimuth/operator/collect-status.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";
@@ -52,13 +53,15 @@ export interface AwaitOptions {
 export async function awaitService(
   fetchJson: FetchJson, cluster: LocalCluster, options: AwaitOptions,
 ): Promise<Readiness> {
-  const began = performance.now();
+  const awake = new AwakeTime(performance, 2 * requestMs);
+  const began = awake.now();
   let [checkedAt, notifiedAt, progressedAt, servedAt] = [began, began, began, Infinity];
   let lastProgress = "";
   let lastReason = "";
   for (;;) {
     const readiness = await checkReadiness(fetchJson, cluster, options.rootKey);
-    const now = performance.now();
+    awake.tick();
+    const now = awake.now();
     if (readiness.kind === "served") {
       servedAt = Math.min(servedAt, now);
       if (readiness.silent.length === 0 || now - servedAt > stragglerMs) {

@@ -4,6 +4,7 @@ import { spawn } from "node:child_process";
 import { closeSync, openSync } from "node:fs";
 import { join, parse } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
+import { AwakeTime } from "@azimuth/foundation/awake-clock.ts";
 import { markerVariable } from "@azimuth/harness/programs/descendants.ts";
 import type { AgentReport, ProcessAction, ProcessesReply } from "@azimuth/operator/agent-commands.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";
@@ -30,14 +31,14 @@ export function fetchJsonOf(directory: string): FetchJson {
 
 /** Returns the processes as the cluster's own agent reports them, or undefined if that agent is not running. */
 export async function agentReport(fetchJson: FetchJson, cluster: LocalCluster): Promise<ProcessesReply | undefined> {
-  const deadline = performance.now() + agentTimeoutMs;
-  for (;;) {
+  const awake = new AwakeTime(performance, 2 * queryTimeoutMs);
+  for (const deadline = awake.now() + agentTimeoutMs; ; awake.tick()) {
     const result = await fetchJson(`http://${cluster.agents[0]}/processes`, { timeoutMs: queryTimeoutMs });
     if (result.kind === "reply") {
       const reply = result.body as ProcessesReply | undefined;
       return result.status === 200 && reply?.run === cluster.run ? reply : undefined;
     }
-    if (result.reason === "ECONNREFUSED" || performance.now() > deadline) return undefined;
+    if (result.reason === "ECONNREFUSED" || awake.now() > deadline) return undefined;
     await wait(pollMs);
   }
 }

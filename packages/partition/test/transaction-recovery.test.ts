@@ -54,8 +54,8 @@ test("locks whose ledger partition is unreachable do not keep others from being 
   assert.equal(ended, 5);
 });
 
-test("a pending transaction is aborted after its coordinator's timeout, which is longer for large ones", async () => {
-  for (const [patienceMs, lastAlive] of [[undefined, 5900], [14_000, 13_900]] as const) {
+test("a pending transaction is aborted after its coordinator's timeout, which is longer for large ones and excludes a pause", async () => {
+  for (const [patienceMs, lastAlive, pauseMs] of [[undefined, 5900, 0], [14_000, 13_900, 0], [undefined, 5900, 3_600_000]] as const) {
     let now = 0;
     const clock = { now: () => now, wallNow: () => now } as unknown as Clock;
     const locks = new LockTable(clock);
@@ -72,11 +72,13 @@ test("a pending transaction is aborted after its coordinator's timeout, which is
         return Promise.resolve({ kind: "ok", outcome: { state: "pending" } } as DeliveryResult);
       },
     });
-    for (now of [1900, lastAlive, lastAlive + 200]) {
+    const polls = Array.from({ length: (lastAlive + 100) / 1000 - 1 }, (_, count) => pauseMs + 1900 + 1000 * count);
+    for (now of [400, ...polls, pauseMs + lastAlive + 200]) {
       recovery.poll();
       for (let turn = 0; turn < 10; turn++) await Promise.resolve();
     }
-    assert.deepEqual(forced, [false, true]);
+    // A lock is not asked about in its first two seconds.
+    assert.deepEqual(forced, [...polls.filter((at) => at >= 2000).map(() => false), true]);
   }
 });
 

@@ -94,7 +94,9 @@ export class Heartbeats {
 
   /** Discounts a stall of this process, during which receiving nothing says nothing about other nodes. */
   discountStall(durationMs: number): void {
-    for (const [node, heard] of this.#lastHeard) this.#lastHeard.set(node, heard + durationMs);
+    const now = this.#context.clock.now();
+    // A node may have been heard between the stall and this call.
+    for (const [node, heard] of this.#lastHeard) this.#lastHeard.set(node, Math.min(now, heard + durationMs));
   }
 
   /** Returns the nodes that sent nothing for an election timeout; each is returned once per silence. */

@@ -1,5 +1,6 @@
 // The state that the parts of the multi-raft host share: its dependencies (clock, log, engine, transport), its groups,
 // and the function that asks for another round of work (turn.ts).
+import type { AwakeTime } from "@azimuth/foundation/awake-clock.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
@@ -40,6 +41,8 @@ export interface ReplicaListener {
 export interface HostContext {
   readonly node: number;
   readonly clock: Clock;
+  /** The time without the pauses of this process, by which a snapshot stalls. */
+  readonly awake: AwakeTime;
   readonly random: Random;
   readonly log: Logger;
   readonly engine: Engine;

@@ -16,6 +16,7 @@ import { assert } from "@azimuth/foundation/assert.ts";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
+import { AwakeTime } from "@azimuth/foundation/awake-clock.ts";
 import { buggify } from "@azimuth/foundation/buggify.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
 import type { Span } from "@azimuth/foundation/tracing/tracer.ts";
@@ -54,6 +55,8 @@ import { Turn } from "./turn.ts";
 
 /** The first pause before an initial member of a new group campaigns again. */
 const founderPauseMsMin = 2;
+/** The most that a pause of this process adds to the silence of a snapshot, beyond one tick. */
+const pauseMsMax = 1000;
 /** A member keeps up while it is at most one or two of these periods behind. */
 const commitSampleMs = 1000;
 
@@ -154,6 +157,7 @@ class Host implements NodeReplicationHost {
     });
     const context: HostContext = {
       node, clock, random, log, engine, logStore, send, limits, health,
+      awake: new AwakeTime(clock, limits.tickMs + pauseMsMax),
       declaredBytesOf: options.declaredBytesOf,
       snapshotBytesOf: (group) => (options.bytesOf?.(group) ?? 0) + (options.declaredBytesOf?.(group) ?? 0),
       spareBytes: options.spareBytes,
@@ -496,6 +500,7 @@ class Host implements NodeReplicationHost {
     const { clock, limits } = this.#context;
     const late = clock.now() - this.#tickedAt - limits.tickMs;
     this.#tickedAt = clock.now();
+    this.#context.awake.tick();
     if (late > limits.tickMs) this.#heartbeats.discountStall(late);
     this.#context.health?.tick(late);
   }

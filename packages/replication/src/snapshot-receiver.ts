@@ -147,7 +147,7 @@ export class SnapshotReceiver {
       nextSequence: 1,
       acknowledged: 0,
       expectedBytes,
-      progress: new SnapshotProgress(this.#context.clock),
+      progress: new SnapshotProgress(this.#context.awake),
       installing: false,
     };
     this.#context.observer?.lacks(group, meta.index, "snapshot");

@@ -97,7 +97,7 @@ export class SnapshotSender {
       isReadingState: false,
       complete: false,
       closed: false,
-      progress: new SnapshotProgress(this.#context.clock),
+      progress: new SnapshotProgress(this.#context.awake),
     };
     this.#streams.set(stream.id, stream);
     stream.engine.get([appliedKey(group.id)], ([value]) => {

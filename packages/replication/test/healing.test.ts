@@ -92,6 +92,19 @@ for (const change of ["never", "during the snapshot", "after the snapshot"]) {
   });
 }
 
+test("a copy continues after its machine has slept", () => {
+  const { cluster, away, returnUntil } = afterAbsence();
+  returnUntil(() => copiedBytes(away) > 2000);
+  // Both ends check for a stall before the next chunk arrives.
+  cluster.network.filter = (sent) => (sent.kind === "snapshot-chunk" ? undefined : sent);
+  cluster.clock.advance(100);
+  cluster.clock.sleep(60_000);
+  cluster.clock.advance(1000);
+  cluster.network.filter = (sent) => sent;
+  for (const stored of cluster.converge(7)) assert.equal(stored.length, 200);
+  assert.equal(copiedBytes(away), 20_000);
+});
+
 test("a new leader's snapshot does not replace one that advances", () => {
   const { cluster, away, handOver, returnUntil } = afterAbsence();
   returnUntil(() => copiedBytes(away) > 2000);

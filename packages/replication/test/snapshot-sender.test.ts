@@ -26,7 +26,7 @@ test("a snapshot requested while one of an earlier incarnation ends is reported 
     raft: { term: 3, reportSnapshot: (_replica: number, installed: boolean) => void reports.push(installed) },
   };
   const sender = new SnapshotSender({
-    node: 1, clock, random: createSeededRandom(1), log: silentLogger,
+    node: 1, clock, awake: clock, random: createSeededRandom(1), log: silentLogger,
     engine: createMemoryEngine({ clock }),
     limits: defaultReplicationLimits,
     groups: new Map(), counters: newCounters(),
@@ -60,7 +60,7 @@ test("an aborted snapshot leaves nothing open in the engine", () => {
   const range = { start: utf8("x"), end: utf8("y") };
   const sent: { readonly stream: number; readonly pairs: readonly unknown[] }[] = [];
   const sender = new SnapshotSender({
-    node: 1, clock, random: createSeededRandom(1), log: silentLogger, engine: { ...engine, snapshot },
+    node: 1, clock, awake: clock, random: createSeededRandom(1), log: silentLogger, engine: { ...engine, snapshot },
     limits: { ...defaultReplicationLimits, snapshotWindowChunks: 1 }, snapshotBytesOf: () => 1,
     groups: new Map(), counters: newCounters(),
     send: (_node: number, chunk: (typeof sent)[number]) => sent.push(chunk), touch: () => {}, wake: () => {},
@@ -90,7 +90,7 @@ test("a snapshot that is aborted between two reads of its state machine is close
   clock.advance(1);
   const snapshot = engine.snapshot();
   const sender = new SnapshotSender({
-    node: 1, clock, random: createSeededRandom(1), log: silentLogger, engine: { snapshot: () => snapshot },
+    node: 1, clock, awake: clock, random: createSeededRandom(1), log: silentLogger, engine: { snapshot: () => snapshot },
     limits: defaultReplicationLimits, counters: newCounters(), send: () => assert.fail("a chunk was sent"),
   } as unknown as HostContext);
   const stateIn = (reader: EngineSnapshot, done: (state: object) => void): void => {

@@ -84,6 +84,11 @@ export class VirtualClock implements Clock {
     this.#eventsThisInstant = 0;
   }
 
+  /** Lets time pass while no process runs, as on a sleeping machine. */
+  sleep(durationMs: number): void {
+    this.#now += durationMs;
+  }
+
   /** Lets time pass until the condition holds; throws when that takes longer than `limitMs`. */
   until(condition: () => boolean, limitMs: number, what: string): number {
     const start = this.#now;

@@ -3,8 +3,10 @@
 // timeout the request may or may not have been executed; the caller decides what to do then.
 //
 // Timeouts are checked once per period, not by a timer per request, because thousands are in flight and nearly all
-// complete long before. A request may therefore wait up to one period longer than its timeout.
+// complete long before. A request may therefore wait up to one period longer than its timeout. A pause of this
+// process does not count, because the responses may have arrived during it.
 import { assert } from "@azimuth/foundation/assert.ts";
+import { AwakeTime } from "@azimuth/foundation/awake-clock.ts";
 import { BusyMap } from "@azimuth/foundation/busy-map.ts";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
@@ -42,6 +44,8 @@ export interface Requester {
 }
 
 const sweepPeriodMs = 25;
+/** A longer time between two sweeps is a pause. */
+const sweepGapMsMax = 250;
 
 interface Waiting {
   readonly to: Address;
@@ -65,6 +69,7 @@ export function createRequester(deps: RequesterDeps): Requester {
 class TrackedRequests implements Requester {
   readonly #transport: Transport;
   readonly #clock: Clock;
+  readonly #awake: AwakeTime;
   readonly #timedOut: RequesterDeps["timedOut"];
   readonly #waitingById = new BusyMap<number, Waiting>();
   /** The requests that have timed out, and accept a late response. */
@@ -80,6 +85,7 @@ class TrackedRequests implements Requester {
   constructor({ transport, clock, random, timedOut }: RequesterDeps) {
     this.#transport = transport;
     this.#clock = clock;
+    this.#awake = new AwakeTime(clock, sweepGapMsMax);
     this.#timedOut = timedOut;
     this.#nextId = 1 + random.integer(2 ** 48);
   }
@@ -92,6 +98,7 @@ class TrackedRequests implements Requester {
     const id = this.#nextId++;
     assert(Number.isSafeInteger(id), "request ids are used up");
     const timeouts = typeof timeout === "number" ? { silenceMs: timeout, mostMs: timeout } : timeout;
+    if (this.#sweep === undefined) this.#awake.tick();
     this.#waitingById.set(id, { to, sentAt: this.#clock.now(), timeouts, done });
     this.#sweep ??= this.#clock.after(sweepPeriodMs, () => this.#expire());
     const { method, group, epoch, trace, requestToken, attempt, body, timeoutMs } = fields;
@@ -130,8 +137,10 @@ class TrackedRequests implements Requester {
   #expire(): void {
     this.#sweep = undefined;
     const now = this.#clock.now();
-    const isLate = ({ to, sentAt, timeouts }: Waiting): boolean =>
-      now - sentAt >= timeouts.mostMs || now - Math.max(sentAt, this.#heardAt.get(to) ?? sentAt) >= timeouts.silenceMs;
+    const awake = this.#awake;
+    awake.tick();
+    const isLate = ({ to, sentAt, timeouts }: Waiting): boolean => awake.since(sentAt) >= timeouts.mostMs
+      || awake.since(Math.max(sentAt, this.#heardAt.get(to) ?? sentAt)) >= timeouts.silenceMs;
     this.#end(isLate, { kind: "timeout" });
     for (const [id, { sentAt, timeouts }] of this.#lateById) {
       if (now - sentAt >= (timeouts.late?.withinMs ?? 0)) this.#lateById.delete(id);

@@ -1,6 +1,7 @@
 // Tests that every request ends exactly once: by its response, a timeout or a broken connection.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { ManualClock as PausingClock } from "@azimuth/foundation/manual-clock.ts";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import type { RequestMessage } from "@azimuth/rpc/messages.ts";
 import { createRequester, type Timeouts, type RequestFields, type RequestResult } from "@azimuth/rpc/requests.ts";
@@ -121,4 +122,18 @@ test("a peer that responds to other requests gets more time than a silent one", 
   assert.deepEqual(ended, [["silent", "timeout"], ["busy", "timeout"]]);
   assert.deepEqual(results.map(([name]) => name),
     ["other 0", "silent", "other 1", "other 2", "busy", "other 3"]);
+});
+
+test("a pause of this process does not count towards a timeout", () => {
+  const clock = new PausingClock();
+  const requester = createRequester({ transport: { send() {} } as unknown as Transport, clock, random: createSeededRandom(1) });
+  const results: string[] = [];
+  // The time without requests is no pause of the next one.
+  clock.advance(60_000);
+  requester.request("node-1", fields, 1000, ({ kind }) => results.push(kind));
+  clock.pause(60_000);
+  clock.advance(700);
+  assert.deepEqual(results, []);
+  clock.advance(100);
+  assert.deepEqual(results, ["timeout"]);
 });

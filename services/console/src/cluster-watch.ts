@@ -79,6 +79,8 @@ export interface DescribedFault extends CurrentFault {
 
 export interface WatchDeps {
   readonly clock: Clock;
+  /** A clock without the console's own pauses, for the silence of others; `clock` by default. */
+  readonly awakeClock?: Clock | undefined;
   readonly fetchJson: FetchJson;
   readonly status: () => Promise<ClusterStatus>;
   readonly drill: () => DrillView | null;
@@ -136,8 +138,8 @@ export class ClusterWatch {
     const { fetchJson } = deps;
     this.#deps = deps;
     this.#sources = sources;
-    this.service = new ServiceWatch(deps.clock);
-    this.serviceFaults = new ServiceFaults(deps.clock, this.log);
+    this.service = new ServiceWatch(deps.awakeClock ?? deps.clock);
+    this.serviceFaults = new ServiceFaults(deps.awakeClock ?? deps.clock, this.log);
     this.eventReader = new EventReader(fetchJson, sources);
     this.#network = new PartitionWatch(deps.hosts.log);
     this.#startedAt = deps.clock.wallNow();

@@ -32,6 +32,7 @@
 // control/control-api.ts has the routes for test suites, and docs/reference/control-api.yaml describes the public ones.
 // Concurrent status requests share one poll of the processes.
 import { collectArrivals, collectBacklogs } from "@azimuth/drills/run/regions/collect-replication.ts";
+import { createAwakeClock } from "@azimuth/foundation/awake-clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { collectCapacity } from "@azimuth/operator/capacity-report.ts";
 import { capacityMessages } from "@azimuth/operator/capacity-messages.ts";
@@ -94,6 +95,7 @@ export interface ConsoleConfig extends Sources {
 
 /** The row limit of the heat map. More rows cannot be told apart on a screen. */
 const heatRowsMax = 64;
+const awakeTickMs = 1_000;
 const experimentReports = "/api/experiments/report/";
 const debriefs = "/api/incident/debriefs/";
 
@@ -117,7 +119,9 @@ export function createConsole(given: ConsoleDeps, config: ConsoleConfig): Consol
   const hosts = new HostWatch(given, config);
   const listOutsideFaults = async () => ({ now: given.clock.wallNow(), faults: hosts.faults });
   const mask = new FaultMask(hosts.fetchJson, config);
-  return serveCluster({ ...given, fetchJson: mask.fetchJson, listOutsideFaults }, config, hosts, mask);
+  const awakeClock = given.background && createAwakeClock(given.clock, awakeTickMs);
+  given.background?.signal.addEventListener("abort", () => awakeClock?.stop());
+  return serveCluster({ ...given, awakeClock, fetchJson: mask.fetchJson, listOutsideFaults }, config, hosts, mask);
 }
 
 type Actions = Readonly<Record<string, (body: unknown) => HttpReply | Promise<HttpReply>>>;

@@ -27,6 +27,8 @@ import type { ServiceAccess } from "./service-access.ts";
 
 export interface DrillManagerDeps {
   readonly clock: Clock;
+  /** A clock without the console's own pauses, for the silence of others; `clock` by default. */
+  readonly awakeClock?: Clock | undefined;
   readonly random: Random;
   readonly fetchJson: FetchJson;
   readonly builtInDrills: () => readonly DrillText[];
@@ -86,8 +88,8 @@ export class DrillManager {
     this.#cluster = cluster;
     this.#access = access;
     this.#hasService = hasService;
-    this.archive = new DrillArchive(deps.clock, deps.history);
-    this.orders = new DrillOrders(deps.clock, this.archive);
+    this.archive = new DrillArchive(deps.awakeClock ?? deps.clock, deps.history);
+    this.orders = new DrillOrders(deps.awakeClock ?? deps.clock, this.archive);
   }
 
   /** The running drill, or the last one. The console's own drill comes before one of the command line. */

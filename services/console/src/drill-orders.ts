@@ -103,8 +103,14 @@ export class DrillOrders {
     const ending = isEnding && { phase: "recovery", sentence: "Healing all faults." } as const;
     this.#archive.put({ ...open.view, ...ending, outcome: null });
     this.#silence?.cancel();
-    this.#silence = this.#clock.after(silenceMsMax, () =>
-      this.#finish(open, `The load balancer of ${this.#runner?.service} stopped responding during the drill.`));
+    this.#finishIfSilent(open, this.#clock.now() + silenceMsMax);
+  }
+
+  /** After a pause of the console, the timer fires before the clock has reached the deadline. */
+  #finishIfSilent(open: Open, deadline: number): void {
+    const leftMs = Math.round(deadline - this.#clock.now());
+    if (leftMs > 0) this.#silence = this.#clock.after(leftMs, () => this.#finishIfSilent(open, deadline));
+    else this.#finish(open, `The load balancer of ${this.#runner?.service} stopped responding during the drill.`);
   }
 
   #finish({ view, action, ended }: Open, error: string): void {

@@ -96,13 +96,21 @@ function parseSecond(second: unknown): UserSecond {
   };
 }
 
+interface KnownFault {
+  readonly fault: LiveFault;
+  /** The time of its last report, in milliseconds since 1970. */
+  readonly reportedAt: number;
+  /** The same time on the monotonic clock. */
+  readonly heardAt: number;
+}
+
 /** The faults that a drill injects only into the service, such as a restart. No host agent knows them. */
 export class ServiceFaults {
-  readonly #clock: Pick<Clock, "wallNow">;
+  readonly #clock: Pick<Clock, "now" | "wallNow">;
   readonly #log: EventLog;
-  readonly #knownByKey = new Map<string, { readonly fault: LiveFault; readonly reportedAt: number }>();
+  readonly #knownByKey = new Map<string, KnownFault>();
 
-  constructor(clock: Pick<Clock, "wallNow">, log: EventLog) {
+  constructor(clock: Pick<Clock, "now" | "wallNow">, log: EventLog) {
     this.#clock = clock;
     this.#log = log;
   }
@@ -116,20 +124,23 @@ export class ServiceFaults {
       const key = `${since} ${sentence}`;
       if (!this.#knownByKey.has(key)) this.#log.note(since, sentence, "bad");
       const fault = this.#knownByKey.get(key)?.fault ?? { sentence, since, ended: null };
-      this.#knownByKey.set(key, { fault, reportedAt: this.#clock.wallNow() });
+      this.#knownByKey.set(key, { fault, reportedAt: this.#clock.wallNow(), heardAt: this.#clock.now() });
       if (isTime(ended)) this.#end(fault, ended);
     }
     for (const key of [...this.#knownByKey.keys()].slice(0, -faultsMax)) this.#knownByKey.delete(key);
   }
 
   restore(faults: readonly LiveFault[], reportedAt: number): void {
-    for (const fault of faults) this.#knownByKey.set(`${fault.since} ${fault.sentence}`, { fault, reportedAt });
+    const heardAt = this.#clock.now() - (this.#clock.wallNow() - reportedAt);
+    for (const fault of faults) {
+      this.#knownByKey.set(`${fault.since} ${fault.sentence}`, { fault, reportedAt, heardAt });
+    }
   }
 
   /** Ends the faults that are no longer reported, as after a drill was killed, and returns all. */
   poll(): readonly LiveFault[] {
-    return [...this.#knownByKey.values()].map(({ fault, reportedAt }) => {
-      if (fault.ended === null && this.#clock.wallNow() - reportedAt > silenceMs.late) this.#end(fault, reportedAt);
+    return [...this.#knownByKey.values()].map(({ fault, reportedAt, heardAt }) => {
+      if (fault.ended === null && this.#clock.now() - heardAt > silenceMs.late) this.#end(fault, reportedAt);
       return { ...fault };
     });
   }

@@ -3,7 +3,10 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Drill } from "@azimuth/drills/spec/drill.ts";
 import type { DrillPhase, StepTimes } from "@azimuth/drills/evidence/drill-events.ts";
+import { createAwakeClock } from "@azimuth/foundation/awake-clock.ts";
+import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
 import { DrillArchive } from "../src/drill-archive.ts";
+import { DrillOrders } from "../src/drill-orders.ts";
 import { viewOf } from "../src/drill-view.ts";
 
 const drill: Drill = {
@@ -52,4 +55,18 @@ test("a drill whose command has died gets no verdict, and only the last 20 drill
   archive.takeProgress(midway("cli-21"));
   assert.deepEqual(archive.drills.slice(0, 2).map(({ id, outcome }) => [id, outcome]), [["cli-21", null], ["cli-20", "none"]]);
   assert.equal(archive.drills.at(-1)?.id, "cli-2");
+});
+
+test("an ordered drill ends when its runner is silent, but not for a pause of the console", () => {
+  const clock = new ManualClock();
+  const awake = createAwakeClock(clock, 1_000);
+  const archive = new DrillArchive(awake);
+  const orders = new DrillOrders(awake, archive);
+  orders.takePoll({ service: "shop" });
+  void orders.place({ id: "console-1", kind: "manual" } as never, { name: "Manual drill", description: "" });
+  clock.pause(60_000);
+  clock.advance(7_000);
+  assert.deepEqual([archive.drills[0]?.outcome, orders.runner?.service], [null, "shop"]);
+  clock.advance(1_000);
+  assert.match(archive.drills[0]?.sentence ?? "", /stopped responding during the drill/);
 });

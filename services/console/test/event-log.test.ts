@@ -147,12 +147,14 @@ test("a failover is timed by its elections, however late the poll is, and other 
 });
 
 test("a fault of only the service is logged once, and ends as reported or when its drill is gone", () => {
-  let now = 2_000;
+  let [now, pausedMs] = [2_000, 0];
   const log = new EventLog();
-  const faults = new ServiceFaults({ wallNow: () => now }, log);
+  const faults = new ServiceFaults({ now: () => now, wallNow: () => now + pausedMs }, log);
   const [restart, cut] = [{ sentence: "instance-1 restarts", since: 1_000 }, { sentence: "cache is cut off", since: 1_800 }];
   for (const ended of [null, 1_500, 1_500]) faults.take({ faults: [{ ...restart, ended }, cut, null, { ...cut, since: 1e300 }] });
   assert.deepEqual(faults.poll(), [{ ...restart, ended: 1_500 }, { ...cut, ended: null }]);
+  pausedMs = 60_000;
+  assert.equal(faults.poll()[1]?.ended, null, "the console's own pause does not count");
   now += 6_000;
   assert.equal(faults.poll()[1]?.ended, 2_000);
   assert.deepEqual(sentences(log).toReversed(),

@@ -40,7 +40,7 @@ export function createStreamReaders(given: StreamReadersDeps): StreamReaders {
   const deps = { ...given, random: given.random.split("consumers"), parseContext };
   const table = new ConsumersTable(new SystemTable(deps, { name: "$consumers", timeToLive: "expires" }));
   const name = `${router}/${toHex(deps.random.split("worker").bytes(8))}`;
-  const worker = new Worker({ clock, log, table, name });
+  const worker = new Worker({ clock, awakeClock: given.clock, log, table, name });
   return {
     table, worker, stop: () => worker.stop(),
     streamOf: (arn) => new TableStream(deps, arn), changesOf: (tableId) => new TableChanges(deps, tableId),

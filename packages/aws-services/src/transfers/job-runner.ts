@@ -9,6 +9,8 @@ import type { JobStore, StoredJob } from "./job-store.ts";
 export interface JobRunnerDeps {
   /** A clock that keeps advancing while the process is paused. */
   readonly clock: Clock;
+  /** A clock that stands still meanwhile, for the silence of other routers. */
+  readonly awakeClock: Clock;
   readonly log: Logger;
   readonly store: JobStore;
   readonly router: string;
@@ -95,7 +97,7 @@ export class JobRunner {
   }
 
   #hasStalled(id: string, beat: number): boolean {
-    const now = this.#deps.clock.now();
+    const now = this.#deps.awakeClock.now();
     const seen = this.#seen.get(id);
     if (seen?.beat !== beat) this.#seen.set(id, { beat, at: now });
     return seen?.beat === beat && now - seen.at >= abandonedMs;

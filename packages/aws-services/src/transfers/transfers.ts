@@ -68,7 +68,8 @@ export class Transfers {
     this.#tables = tables;
     const ended = deps.metrics.counter("azimuth_transfers_total", "Ended exports and imports", ["kind", "status"]);
     this.#runner = new JobRunner({
-      clock: deps.steadyClock, log: deps.log, store, router: deps.router, process: toHex(deps.random.bytes(4)),
+      clock: deps.steadyClock, awakeClock: deps.clock, log: deps.log, store, router: deps.router,
+      process: toHex(deps.random.bytes(4)),
       async run(held, kind) {
         const status = (): string => (held.job as ImportJob | ExportJob).state.status;
         // The job's router crashed after saving the final state, but before removing the job from the open list.

@@ -1,5 +1,6 @@
 // Runs `azimuth drain`: asks the cluster to move all replicas off a node, and reports how many replicas are left until
 // there are none. The control plane does the work, so interrupting the command ends only the report.
+import { AwakeTime } from "@azimuth/foundation/awake-clock.ts";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import { errorOf, type NodeManager } from "../cluster/cluster-client.ts";
 import { CommandError } from "../command-error.ts";
@@ -83,13 +84,15 @@ export function replicasText(count: number): string {
 export async function watchReplicas(
   deps: ProgressDeps, manager: NodeManager, describe: (nodes: readonly NodeReplicas[]) => string | undefined,
 ): Promise<"done" | "stalled"> {
-  const { print, now, wait } = deps;
+  const { print, wait } = deps;
+  const awake = new AwakeTime(deps, unresponsiveMsMax / 2);
+  const now = (): number => awake.now();
   let last = "";
   let changedAt = now();
   let respondedAt = now();
   let copiesAt = now();
   const highestByPhase = new Map<string, number>();
-  for (;;) {
+  for (; ; awake.tick()) {
     const nodes = await replicaCounts(manager).catch((error: unknown) => {
       if (now() - respondedAt > unresponsiveMsMax) throw error;
       return undefined;

@@ -33,7 +33,7 @@ import { SettledPartitions } from "./settled-partitions.ts";
 
 export type { AutoadminOptions } from "./observations.ts";
 
-export interface AutoadminDeps extends Pick<Observations, "previousPeak"> {
+export interface AutoadminDeps extends Pick<Observations, "previousPeak" | "awakeMsSince"> {
   readonly clock: Clock;
   /** If absent, the time of day is that of `clock`. */
   readonly agreedClock?: AgreedClock | undefined;
@@ -74,7 +74,8 @@ interface Memory extends Observations {
 }
 
 export function createAutoadmin(deps: AutoadminDeps, options: AutoadminOptions): Autoadmin {
-  const emptyMemoryAt = (now: number): Memory => ({ ...emptyMemory(now, options), previousPeak: deps.previousPeak });
+  const emptyMemoryAt = (now: number): Memory =>
+    ({ ...emptyMemory(now, options), previousPeak: deps.previousPeak, awakeMsSince: deps.awakeMsSince });
   let memory = emptyMemoryAt(0);
   let commandsInFlight = 0;
   const wallNow = (): number => (deps.agreedClock ?? deps.clock).wallNow();

@@ -73,6 +73,8 @@ export interface ReceivedReport {
 export interface Observations {
   /** When this leadership began. Nodes that have not reported since count as silent from then. */
   readonly leadingSince: number;
+  /** Returns the milliseconds since a time in which this process was not paused. Without it, all of them count. */
+  readonly awakeMsSince?: ((time: number) => number) | undefined;
   readonly reports: ReadonlyMap<number, ReceivedReport>;
   /** When this leadership first saw each node. The time before a node joined does not count towards its death. */
   readonly joinedAtByNode?: ReadonlyMap<number, number>;
@@ -98,6 +100,8 @@ export interface ClusterView {
   readonly observations: Observations;
   /** Nodes that reported recently and are recorded as up. */
   readonly liveNodes: readonly NodeRecord[];
+  /** Returns the milliseconds since a time, without the pauses of this process. Every timeout must use it. */
+  awakeMsSince(time: number): number;
   isLive(node: number): boolean;
   /** Whether a node's report is overdue, counted at most from the start of this leadership. */
   isSilent(node: number): boolean;
@@ -111,18 +115,20 @@ export interface ClusterView {
 export function viewCluster(
   state: ControlState, observations: Observations, options: AutoadminOptions, now: number, wallNow = now,
 ): ClusterView {
+  const { awakeMsSince = (time: number) => now - time } = observations;
   const silence = (node: number): number =>
-    now - (observations.reports.get(node)?.receivedAt ?? observations.leadingSince);
+    awakeMsSince(observations.reports.get(node)?.receivedAt ?? observations.leadingSince);
   const isSilent = (node: number): boolean => silence(node) >= options.nodeLiveWithinMs;
+  // A report from before a pause is stale, although its node is not silent.
   const isReporting = (node: number): boolean =>
-    observations.reports.has(node) && silence(node) < options.nodeLiveWithinMs;
+    now - (observations.reports.get(node)?.receivedAt ?? -Infinity) < options.nodeLiveWithinMs;
   const liveNodes = [...state.nodes.values()].filter(
     (node) => node.state === "up" && !node.retired && isReporting(node.number));
   const live = new Set(liveNodes.map((node) => node.number));
   const groups = observations.groupViews ?? new GroupViews();
   groups.update(observations.reports.values(), isReporting);
   return {
-    state, options, now, observations, liveNodes,
+    state, options, now, observations, liveNodes, awakeMsSince,
     time: observedTime(state, observations, options, { now, wallNow }),
     isLive: (node) => live.has(node),
     isSilent,
@@ -130,7 +136,7 @@ export function viewCluster(
       const record = state.nodes.get(node);
       // A node that founded the control plane has replicas before it has registered.
       if (record === undefined) return silence(node) >= options.nodeDeadAfterMs;
-      const memberMs = now - (observations.joinedAtByNode?.get(node) ?? -Infinity);
+      const memberMs = awakeMsSince(observations.joinedAtByNode?.get(node) ?? -Infinity);
       return record.retired === true || Math.min(silence(node), memberMs) >= options.nodeDeadAfterMs;
     },
     rankOf(node) {
@@ -177,7 +183,7 @@ export function noteMissing(view: ClusterView): Map<number, Map<number, number>>
 export function isBroken(view: ClusterView, record: PartitionRecord, replica: number): boolean {
   if (view.group(record.partition).byReplica.get(replica)?.corrupted) return true;
   const since = view.observations.missingSince.get(record.partition)?.get(replica);
-  return since !== undefined && view.now - since >= view.options.nodeDeadAfterMs;
+  return since !== undefined && view.awakeMsSince(since) >= view.options.nodeDeadAfterMs;
 }
 
 export function isControlGroup(record: PartitionRecord): boolean {

@@ -60,8 +60,8 @@ function restoreFailure(view: ClusterView, { tableId, restored, createdAt }: Tab
   const [reported] = partitions
     .flatMap(({ partition }) => view.group(partition).leader?.archived?.restoreFailure ?? []);
   if (reported !== undefined) return reported;
-  // The time for which the cluster was stopped does not count.
-  const waitedMs = Math.min(view.time.now - createdAt, view.now - view.observations.leadingSince);
+  // The time for which the cluster was stopped or paused does not count.
+  const waitedMs = view.awakeMsSince(Math.max(view.now - (view.time.now - createdAt), view.observations.leadingSince));
   if (waitedMs < restoreStalledMsMax) return undefined;
   if (restored?.isReady === false) {
     return `the changes of ${restored.sourceName} up to the restore time could not be archived`;

@@ -45,7 +45,7 @@ export class EventualReplication implements Lifecycle, EventualProgress {
     this.#deps = deps;
     this.#metrics = new ReplicationMetrics(deps.metrics);
     this.#name = `${deps.router}/${toHex(deps.random.split("eventual").bytes(8))}`;
-    this.#sessions = new Sessions(deps.steadyClock, deps.heartbeats, this.#name);
+    this.#sessions = new Sessions(deps.steadyClock, deps.heartbeats, this.#name, deps.clock);
   }
 
   start(): void {

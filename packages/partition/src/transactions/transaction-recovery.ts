@@ -9,6 +9,7 @@
 //   finished, aborts those that were abandoned, and deletes records ten minutes after their transaction is over.
 //
 // Strong reads that find a lock ask the ledger through it as well.
+import { AwakeTime } from "@azimuth/foundation/awake-clock.ts";
 import { buggify } from "@azimuth/foundation/buggify.ts";
 import { compareBytes } from "@azimuth/foundation/bytes.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
@@ -37,6 +38,8 @@ export interface RecoveryDeps extends CoordinatorDeps {
 /** Age of a lock at which the leader asks the ledger about its transaction. */
 const queryAfterMs = 2000;
 const queryTimeoutMs = 3000;
+/** A longer time between two polls is a pause of this process. */
+const pollGapMsMax = 1500;
 /** Ledger records that are in no final state for this long are resolved. */
 const settleAfterMs = 30_000;
 const recordSweepMs = 20_000;
@@ -58,9 +61,11 @@ export function createTransactionRecovery(deps: RecoveryDeps): TransactionRecove
   /** The runs whose ledger did not respond to the last query about one of their locks. */
   const undecided = new Set<string>();
   const sweeping = new Set<Partition>();
+  const awake = new AwakeTime(clock, pollGapMsMax);
   let sweptAt = clock.now();
 
   function poll(): void {
+    awake.tick();
     resolveLocks();
     const isEarly = buggify("a ledger is swept early");
     if (!isEarly && clock.now() - sweptAt < recordSweepMs) return;
@@ -96,7 +101,7 @@ export function createTransactionRecovery(deps: RecoveryDeps): TransactionRecove
     resolving.add(held);
     queriedAt.set(held, clock.now());
     const lock = decodeLock(held.value);
-    const force = isEarly || clock.now() - held.seenAt >= (lock.patienceMs ?? coordinatorMs);
+    const force = isEarly || awake.since(held.seenAt) >= (lock.patienceMs ?? coordinatorMs);
     const response = await settle(lock, force);
     if (response !== undefined && response.state !== "pending") {
       if (clock.now() - held.seenAt >= queryAfterMs) {

@@ -8,12 +8,12 @@ const stallShareMax = 0.25;
 const estimatedSilenceMsMax = 3000;
 
 export class SnapshotProgress {
-  readonly #clock: Clock;
+  readonly #clock: Pick<Clock, "now">;
   readonly #beganAt: number;
   #advancedAt: number;
   #bytes = 0;
 
-  constructor(clock: Clock) {
+  constructor(clock: Pick<Clock, "now">) {
     this.#clock = clock;
     this.#beganAt = this.#advancedAt = clock.now();
   }

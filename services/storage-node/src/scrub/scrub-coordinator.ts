@@ -4,6 +4,7 @@
 //
 // Invariant: there is a verdict only with the digests of all voters, and only while the group's membership is complete
 // and unchanged. Closing a replica therefore leaves a quorum that has just responded.
+import type { AwakeTime } from "@azimuth/foundation/awake-clock.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
 import { defaultAutoadminOptions } from "@azimuth/control-plane/autoadmin/observations.ts";
@@ -18,6 +19,7 @@ import {
 
 export interface CoordinatorDeps {
   readonly clock: Clock;
+  readonly awake: AwakeTime;
   readonly host: ReplicationHost;
   readonly follower: MapFollower;
   readonly send: SendScrubMessage;
@@ -87,9 +89,9 @@ export class ScrubCoordinator {
 
   /** Polls the voters of every scrub in progress, and aborts one whose voter has gone silent. */
   tick(): void {
-    const { clock, nameOf, send } = this.#deps;
+    const { awake, nameOf, send } = this.#deps;
     for (const run of [...this.#runByGroup.values()]) {
-      const [silent] = [...run.heardAtByVoter].find(([, heardAt]) => clock.now() - heardAt > silenceMsMax) ?? [];
+      const [silent] = [...run.heardAtByVoter].find(([, heardAt]) => awake.since(heardAt) > silenceMsMax) ?? [];
       if (silent !== undefined) {
         this.#abort(run, `${nameOf(silent)} does not respond`);
         continue;

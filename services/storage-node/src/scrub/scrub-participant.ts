@@ -3,6 +3,7 @@
 //
 // Invariant: a verdict affects a replica only if it is about the digest of this very state. A snapshot that replaces
 // the state ends the replica's part.
+import type { AwakeTime } from "@azimuth/foundation/awake-clock.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
@@ -16,6 +17,7 @@ import type { DigestReader } from "./state-digest.ts";
 
 export interface ParticipantDeps {
   readonly clock: Clock;
+  readonly awake: AwakeTime;
   readonly log: Logger;
   readonly host: NodeReplicationHost;
   /** Undefined in a simulation without background scrubs, which would never verify a copy. */
@@ -117,10 +119,10 @@ export class ScrubParticipant {
 
   /** Ends the sessions that have timed out, and asks for the scrubs that should not wait for their turn. */
   tick(): void {
-    const { clock, host, sources, send } = this.#deps;
-    const oldest = clock.now() - sessionTimeoutMs;
+    const { awake, host, sources, send } = this.#deps;
     for (const session of [...this.#sessionByGroup.values()]) {
-      if ((session.abandon === undefined ? session.beganAt : session.polledAt) < oldest) this.#giveUp(session);
+      const activeAt = session.abandon === undefined ? session.beganAt : session.polledAt;
+      if (awake.since(activeAt) > sessionTimeoutMs) this.#giveUp(session);
     }
     const doubted = new Set([...sources?.groups() ?? [], ...this.sidesByGroup.keys()]);
     if (doubted.size === 0) return;

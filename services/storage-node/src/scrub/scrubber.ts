@@ -7,6 +7,7 @@
 //
 // A closed replica is reported to the control plane like one with a damaged log, and is replaced in the same way.
 // Without `scrubSeconds`, as in most simulations, nothing here runs until a scrub is requested.
+import { AwakeTime } from "@azimuth/foundation/awake-clock.ts";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { controlGroup } from "@azimuth/cluster/map/cluster-map.ts";
@@ -57,6 +58,7 @@ export class Scrubber {
   readonly #readers: { readonly background: DigestReader; readonly urgent: DigestReader };
   readonly #coordinator: ScrubCoordinator;
   readonly #schedule: ScrubSchedule;
+  readonly #awake: AwakeTime;
   readonly #idle: IdleReplicas;
   readonly #damaged: DamagedReplicas;
   readonly participant: ScrubParticipant;
@@ -73,8 +75,9 @@ export class Scrubber {
       urgent: new DigestReader(clock, Math.max(scrubMbPerSecond, urgentMbPerSecond) * megabyte),
     };
     const sources = scrubSeconds === undefined ? undefined : new CopySources(files);
-    this.participant = new ScrubParticipant({ ...deps, readers, sources });
-    const coordinator = this.#coordinator = new ScrubCoordinator({ ...deps, nameOf: this.#nameOf });
+    const awake = this.#awake = new AwakeTime(clock, 1.5 * tickMs);
+    this.participant = new ScrubParticipant({ ...deps, awake, readers, sources });
+    const coordinator = this.#coordinator = new ScrubCoordinator({ ...deps, awake, nameOf: this.#nameOf });
     const idle = this.#idle = new IdleReplicas(deps.bytesOf);
     const intervalMs = (scrubSeconds || Infinity) * 1000;
     this.#schedule = new ScrubSchedule({ ...deps, coordinator, idle, reader: readers.background, intervalMs });
@@ -153,6 +156,7 @@ export class Scrubber {
   #startTicking(): void {
     this.#timer ??= this.#deps.clock.every(tickMs, () => {
       for (const { group, isRemoved } of this.#damaged.list()) if (!isRemoved) this.#announceClosed(group);
+      this.#awake.tick();
       this.participant.tick();
       this.#coordinator.tick();
       this.#schedule.tick();

@@ -9,7 +9,7 @@ import { RelayingTransport } from "../src/relay/relaying-transport.ts";
 const keepalive = { kind: "heartbeats", beats: [] } as const;
 
 /** Starts the nodes a, b and c. The link between a and b is cut, and a has had the time to choose c as its relay. */
-function startRelayed() {
+function startRelayed({ wasConnected = true } = {}) {
   const clock = new ManualClock();
   const link = { isCut: true };
   const changes: string[] = [];
@@ -26,12 +26,18 @@ function startRelayed() {
     transport.start({ message: () => {}, peerUp: () => {}, peerDown: () => {} });
     return transport;
   }) as [RelayingTransport, RelayingTransport];
+  const connect = (): void => {
+    handlersByName.get("a")!.peerUp("b");
+    handlersByName.get("b")!.peerUp("a");
+  };
+  if (wasConnected) connect();
+  clock.advance(60_000);
   a.suspect("b");
   const changesWithin = (ms: number): string[] => {
     clock.advance(ms);
     return changes.splice(0);
   };
-  return { a, b, link, handlersByName, changesWithin, first: changesWithin(1000) };
+  return { a, b, link, handlersByName, connect, changesWithin, first: changesWithin(1000) };
 }
 
 test("the end that chooses a relay reports it, and reports the return to the direct link", () => {
@@ -64,4 +70,22 @@ test("a closed transport reports nothing more", () => {
   assert.deepEqual(changesWithin(10), ["b-a c"]);
   b.close(() => {});
   assert.deepEqual(changesWithin(2000), []);
+});
+
+test("a link that opens late at a start is relayed meanwhile, and neither end reports it", () => {
+  const { a, link, connect, changesWithin, first } = startRelayed({ wasConnected: false });
+  assert.deepEqual([first, changesWithin(5000), a.relayedLinks()], [[], [], [{ peer: "b", via: "c" }]]);
+  // This message reaches the other end through the relay, after the link has opened.
+  a.send("b", keepalive);
+  link.isCut = false;
+  connect();
+  assert.deepEqual(changesWithin(30_000), []);
+});
+
+test("a link that is broken from the start is reported after ten seconds", () => {
+  const { link, connect, changesWithin } = startRelayed({ wasConnected: false });
+  assert.deepEqual([changesWithin(9000), changesWithin(1000)], [[], ["a-b c"]]);
+  link.isCut = false;
+  connect();
+  assert.deepEqual(changesWithin(0), ["a-b direct"]);
 });

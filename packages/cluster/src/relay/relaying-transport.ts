@@ -12,6 +12,7 @@ import { encodeFrame } from "@azimuth/rpc/encode-frame.ts";
 import type { NoticeMessage, WireMessage } from "@azimuth/rpc/messages.ts";
 import type { Transport, TransportHandlers } from "@azimuth/rpc/transport.ts";
 import { LinkProber } from "./link-prober.ts";
+import { PathReports } from "./path-reports.ts";
 import { messagesIn, relayMessageIn, relayNotice, relayTopic, type RelayContent } from "./relay-messages.ts";
 
 export interface RelayDeps {
@@ -19,7 +20,7 @@ export interface RelayDeps {
   readonly log: Logger;
   /** Returns the storage nodes of the cluster. */
   nodes(): Iterable<{ readonly name: string; readonly zone: string }>;
-  /** Called when the path to a peer has changed, whichever end chose it. `via` is undefined for the direct link. */
+  /** Reports a peer's new path (path-reports.ts), whichever end chose it. `via` is undefined for the direct link. */
   pathChanged?(peer: string, via: string | undefined): void;
 }
 
@@ -50,6 +51,7 @@ export class RelayingTransport implements Transport {
   readonly #sendersByReceiver = new Map<string, Set<string>>();
   /** The relays in use, whichever end chose them. */
   readonly #relayByPeer = new Map<string, string>();
+  readonly #reports: PathReports;
   #handlers: TransportHandlers | undefined;
   #isClosed = false;
 
@@ -57,6 +59,11 @@ export class RelayingTransport implements Transport {
     this.self = direct.self;
     this.#direct = direct;
     this.#deps = deps;
+    this.#reports = new PathReports(deps.clock, (peer, via) => {
+      if (via === undefined) deps.log.info("messages to a peer are no longer relayed", { peer });
+      else deps.log.info("the link to a peer is broken or slow, so messages are relayed", { peer, via });
+      deps.pathChanged?.(peer, via);
+    });
   }
 
   start(handlers: TransportHandlers): void {
@@ -68,6 +75,7 @@ export class RelayingTransport implements Transport {
         handlers.message(from, message);
       },
       peerUp: (peer) => {
+        this.#reports.connected(peer);
         this.#useDirectLink(peer);
         handlers.peerUp(peer);
       },
@@ -95,6 +103,7 @@ export class RelayingTransport implements Transport {
 
   close(done: () => void): void {
     this.#isClosed = true;
+    this.#reports.stop();
     for (const prober of this.#proberByPeer.values()) prober.stop();
     for (const { expiry } of this.#followedByPeer.values()) expiry?.cancel();
     this.#direct.close(done);
@@ -126,7 +135,7 @@ export class RelayingTransport implements Transport {
     if (via === this.#relayByPeer.get(peer)) return;
     if (via === undefined) this.#relayByPeer.delete(peer);
     else this.#relayByPeer.set(peer, via);
-    this.#deps.pathChanged?.(peer, via);
+    this.#reports.changed(peer, via);
   }
 
   #noteTraffic(peer: string, message: WireMessage): void {
@@ -154,10 +163,8 @@ export class RelayingTransport implements Transport {
 
   #relayChanged(peer: string): void {
     this.#updatePath(peer);
-    const via = this.#proberByPeer.get(peer)?.relay;
-    if (via === undefined) return this.#deps.log.info("messages to a peer are no longer relayed", { peer });
+    if (this.#proberByPeer.get(peer)?.relay === undefined) return;
     probe("messages were relayed around a link");
-    this.#deps.log.info("the link to a peer is broken or slow, so messages are relayed", { peer, via });
     this.#handlers?.rerouted?.(peer);
     this.#handlers?.peerUp(peer);
   }

@@ -17,7 +17,7 @@ import { fetchJsonOf } from "@azimuth/local-cluster/local-agent.ts";
 import { keyFileOf } from "@azimuth/local-cluster/local-key.ts";
 import { startLocalCluster, stopLocalCluster, type StartedCluster } from "@azimuth/local-cluster/local-cluster.ts";
 import {
-  credentialsFile, deleteLocalCluster, hasArchives, readCredentials, readLocalCluster, tlsFolder,
+  credentialsFile, deleteLocalCluster, hasArchives, readCredentials, readLastPlan, readLocalCluster, tlsFolder,
 } from "@azimuth/local-cluster/local-files.ts";
 import { localHost, otherEndpointsOf, type LocalPorts } from "@azimuth/local-cluster/local-plan.ts";
 import { explainFileError } from "@azimuth/local-cluster/start-failure.ts";
@@ -100,7 +100,7 @@ async function start(context: CommandContext, directory: string, command: StartC
   const { invocation, now, print, warn } = context;
   const options = resolvePaths(command.options, invocation.folder);
   const began = now();
-  const before = readLocalCluster(directory)?.ports;
+  const before = readLastPlan(directory)?.ports;
   const started = await startLocalCluster({ directory, ...options, notify: warn });
   const seconds = ((now() - began) / 1000).toFixed(1);
   const stopLine = invocation.line("stop", directory);
@@ -216,11 +216,11 @@ async function reset(context: CommandContext, directory: string, yes: boolean): 
     return code;
   };
   if (!existsSync(directory)) return say("There is nothing to delete.", 0);
-  if (readLocalCluster(directory) === undefined && readdirSync(directory).length > 0) {
+  if (readLastPlan(directory) === undefined && readdirSync(directory).length > 0) {
     return say(`${directory} is not a cluster's directory, so it is left alone.`, 1);
   }
   const archived = hasArchives(directory);
-  const plan = readLocalCluster(directory);
+  const plan = readLastPlan(directory);
   const bucket = plan && savedOptions(plan).archive;
   if (bucket !== undefined) say(`Backups in the bucket ${bucket} remain; \`azimuth recover\` reads them.`, 0);
   if (!yes) {

@@ -10,7 +10,7 @@ import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import { createRealRandom } from "@azimuth/foundation/real-random.ts";
 import type { ClusterOptions } from "@azimuth/operator/options.ts";
 import { fetchJsonOf } from "./local-agent.ts";
-import { readLocalCluster, type Credentials } from "./local-files.ts";
+import { readLastPlan, type Credentials } from "./local-files.ts";
 import type { LocalCluster } from "./local-plan.ts";
 import { withFirstRegion } from "./region-plan.ts";
 import { withRememberedOptions } from "./saved-options.ts";
@@ -25,7 +25,7 @@ export async function readDeclaredTables(
 ): Promise<readonly TableSetup[]> {
   const { tables = [], parameters, notify } = options;
   if (tables.length === 0) return [];
-  const { region, accountId } = withRememberedOptions(withFirstRegion(options), readLocalCluster(directory));
+  const { region, accountId } = withRememberedOptions(withFirstRegion(options), readLastPlan(directory));
   const { readTableFiles } = await import("@azimuth/harness/tables/real-table-files.ts");
   return readTableFiles(tables, { parameters, region, accountId, notify }).catch(throwAsClusterError);
 }

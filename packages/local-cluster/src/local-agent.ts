@@ -10,7 +10,7 @@ import type { AgentReport, ProcessAction, ProcessesReply } from "@azimuth/operat
 import type { FetchJson } from "@azimuth/operator/http.ts";
 import { createFetchJson } from "@azimuth/operator/http-client.ts";
 import { compileCache, processEnvironment, programArguments } from "./installation.ts";
-import { readLocalCluster, tlsFolder, writePid } from "./local-files.ts";
+import { readLastPlan, tlsFolder, writePid } from "./local-files.ts";
 import { agentName, tlsFlag, type LocalCluster } from "./local-plan.ts";
 import { regionAgentName } from "./region-plan.ts";
 
@@ -25,7 +25,7 @@ const agentTimeoutMs = 10_000;
 
 /** Returns a client with the certificate of the cluster in a directory, which may have been moved since its start. */
 export function fetchJsonOf(directory: string): FetchJson {
-  const tls = readLocalCluster(directory)?.tls;
+  const tls = readLastPlan(directory)?.tls;
   return createFetchJson(tls && { ...tls, folder: tlsFolder(directory) });
 }
 

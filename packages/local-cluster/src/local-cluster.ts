@@ -25,8 +25,8 @@ import { killOrphans } from "./orphans.ts";
 import { lenientTableWarnings, withLeniencyAdvice } from "./lenient-tables.ts";
 import { agentReport, allProcesses, askAgent, fetchJsonOf, spawnAgent } from "./local-agent.ts";
 import {
-  forgetInMemoryData, hasEmptyPlan, makeDirectory, readLocalCluster, tlsFolder, writeCredentials, writeLocalCluster,
-  type Credentials,
+  forgetInMemoryData, forgetPids, hasEmptyPlan, makeDirectory, readLastPlan, readLocalCluster, tlsFolder,
+  writeCredentials, writeLocalCluster, type Credentials,
 } from "./local-files.ts";
 import { agentName, localTopology, planLocalCluster, startingFile, type LocalCluster } from "./local-plan.ts";
 import { choosePorts } from "./local-ports.ts";
@@ -118,9 +118,9 @@ async function startOrRepair(options: StartOptions): Promise<StartedCluster> {
       options.notify?.(`Another command (process ${pid}) is using ${directory}; waiting for it.`));
     try {
       recoverFromPowerCut(options);
-      const last = readLocalCluster(directory);
+      const [last, own] = [readLastPlan(directory), readLocalCluster(directory)];
       const fetchJson = fetchJsonOf(directory);
-      const report = last === undefined ? undefined : await agentReport(fetchJson, last);
+      const report = own === undefined ? undefined : await agentReport(fetchJson, own);
       if (report === undefined) rejectStorageChange(options);
       else if (options.embed !== undefined) throw new ClusterError(`A cluster is already running in ${directory}.`);
       else if (options.keyFile !== undefined) rejectEncryptionInMemory(last);
@@ -173,7 +173,9 @@ async function startAfresh(options: StartOptions, last: LocalCluster | undefined
   const { directory } = options;
   // If RocksDB does not load, every node would exit, so report that before any is started.
   if (options.inMemory !== true) await checkRocksDb();
-  const killedOrphans = last === undefined ? [] : await killOrphans(directory, last);
+  const own = readLocalCluster(directory);
+  const killedOrphans = own === undefined ? [] : await killOrphans(directory, own);
+  forgetPids(directory);
   if (last?.inMemory === true) forgetInMemoryData(directory);
   if (last !== undefined && last.tls === undefined && options.auth !== false) {
     options.notify?.("An older version generated this cluster's root key, which can be guessed. It still works; " +

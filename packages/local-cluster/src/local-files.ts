@@ -6,6 +6,7 @@ import { replaceDurably, writeDurably } from "@azimuth/foundation/disk/real-dura
 import { keepToOwner, makeFolders } from "@azimuth/foundation/real-folders.ts";
 import { declaredTablesFile } from "@azimuth/harness/tables/create-tables.ts";
 import { regionNamesOf } from "@azimuth/operator/regions/region-sources.ts";
+import { identityOf, isCopy } from "./directory-identity.ts";
 import { archiveFolder, archivePath, startingFile, type LocalCluster } from "./local-plan.ts";
 
 export interface Credentials {
@@ -25,8 +26,17 @@ export function tlsFolder(directory: string): string {
   return resolve(directory, "tls");
 }
 
-/** Returns the plan of the last start, or undefined if the directory has no readable one. */
+/**
+ * Returns the plan of the cluster that was last started in this directory, or undefined if there is none. A copy has
+ * none until its own start, because the addresses and processes in its plan are those of the original.
+ */
 export function readLocalCluster(directory: string): LocalCluster | undefined {
+  const plan = readLastPlan(directory);
+  return plan === undefined || isCopy(directory, plan) ? undefined : plan;
+}
+
+/** Returns the plan with which the data was last used, here or where it was copied from, if it is readable. */
+export function readLastPlan(directory: string): LocalCluster | undefined {
   if (!existsSync(clusterFile(directory))) return undefined;
   try {
     const cluster = JSON.parse(readFileSync(clusterFile(directory), "utf8")) as LocalCluster;
@@ -57,7 +67,8 @@ export function writeLocalCluster(directory: string, cluster: LocalCluster): voi
     makeFolders(archivePath(directory, region));
     keepToOwner(archivePath(directory, region));
   }
-  replaceDurably(clusterFile(directory), `${JSON.stringify(cluster, undefined, 2)}\n`);
+  const plan: LocalCluster = { ...cluster, directory: identityOf(directory) };
+  replaceDurably(clusterFile(directory), `${JSON.stringify(plan, undefined, 2)}\n`);
 }
 
 export function writeCredentials(directory: string, { accessKeyId, secretAccessKey }: Credentials): void {
@@ -96,7 +107,7 @@ export function forgetPids(directory: string): void {
 
 /** Returns the folders of the further regions of the last start. */
 export function regionFolders(directory: string): readonly string[] {
-  return regionNamesOf(readLocalCluster(directory) ?? {}).slice(1).map((region) => join(directory, region));
+  return regionNamesOf(readLastPlan(directory) ?? {}).slice(1).map((region) => join(directory, region));
 }
 
 /** Deletes what is left on disk of the data of an in-memory cluster that has stopped. */

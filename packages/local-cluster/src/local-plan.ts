@@ -75,12 +75,21 @@ export interface Inherited {
   readonly hasLogin: boolean;
 }
 
+export interface DirectoryIdentity {
+  /** The path without symbolic links. */
+  readonly path: string;
+  /** The numbers of the device and the inode. */
+  readonly inode?: string;
+}
+
 /** The contents of cluster.json. */
 export interface LocalCluster extends RegionalMembers {
   readonly version: 1;
   readonly cluster: string;
   /** Identifies this start. An agent that reports another value belongs to another cluster. */
   readonly run: string;
+  /** The directory to which the plan was written (directory-identity.ts). Absent in older plans. */
+  readonly directory?: DirectoryIdentity;
   readonly region: string;
   readonly auth: boolean;
   readonly strictSignatures?: boolean | undefined;

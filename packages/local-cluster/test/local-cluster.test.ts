@@ -3,7 +3,8 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import fs, {
-  appendFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync,
+  appendFileSync, cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, statSync, symlinkSync,
+  writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
@@ -12,7 +13,7 @@ import { logBytesMax } from "@azimuth/foundation/logging/real-log-rotation.ts";
 import { createFetchJson } from "@azimuth/operator/http-client.ts";
 import { until } from "../../../test/wait.ts";
 import { agentReport } from "../src/local-agent.ts";
-import { startLocalCluster, stopLocalCluster } from "../src/local-cluster.ts";
+import { killLocalCluster, startLocalCluster, stopLocalCluster } from "../src/local-cluster.ts";
 import { credentialsFile, readCredentials, readLocalCluster, writeLocalCluster } from "../src/local-files.ts";
 
 const dummy = `
@@ -108,6 +109,45 @@ test("the agent rotates every log while the cluster runs, including its own", as
   for (const log of logs) appendFileSync(log, "x".repeat(logBytesMax));
   await until("all logs are rotated", () => logs.every((log) => statSync(log).size < logBytesMax));
   for (const log of logs) assert.ok(statSync(`${log}.1`).size >= logBytesMax, log);
+});
+
+for (const version of ["this", "an older"]) {
+  test(`no command in a copy of the directory reaches a cluster that ${version} version started`, async (context) => {
+    const options = setUp(context);
+    const { cluster } = await startLocalCluster({ ...options, accountId: "123456789012" });
+    if (version !== "this") writeFileSync(join(options.directory, "cluster.json"), JSON.stringify(cluster));
+    const processes = async () => (await agentReport(createFetchJson(), cluster))?.processes;
+    const before = await processes();
+    const { directory } = setUp(context);
+    const copy = (): void => cpSync(options.directory, directory, { recursive: true });
+    copy();
+    for (const words of ["status", "env", "kill az-1", "add-node --zone az-1", "export Orders -"]) {
+      assert.match(azimuth(directory, ...words.split(" ")).stderr, /No (local )?cluster was started here/, words);
+    }
+    await killLocalCluster(directory);
+    assert.equal(await stopLocalCluster(directory), undefined);
+    assert.equal(azimuth(directory, "reset", "--yes").status, 0);
+    copy();
+    const started = await startLocalCluster({ ...options, directory });
+    assert.deepEqual([started.alreadyRan, started.killedOrphans, started.cluster.options?.accountId], [false, [], "123456789012"]);
+    assert.notEqual(started.cluster.endpoint, cluster.endpoint);
+    assert.equal((await stopLocalCluster(directory))?.length, 5);
+    assert.deepEqual([await processes(), before?.length], [before, 5]);
+  });
+}
+
+test("a link to the directory, or its new name, still leads to its cluster, but a copy from before does not", async (context) => {
+  const options = setUp(context);
+  const { cluster } = await startLocalCluster(options);
+  const [link, copy, renamed] = ["link", "copy", "renamed"].map((name) => `${options.directory}-${name}`) as [string, string, string];
+  context.after(() => [link, copy].forEach((path) => rmSync(path, { recursive: true })));
+  symlinkSync(options.directory, link, "junction");
+  assert.equal(readLocalCluster(link)?.run, cluster.run);
+  cpSync(options.directory, copy, { recursive: true });
+  renameSync(options.directory, renamed);
+  const runs = [renamed, copy].map((directory) => readLocalCluster(directory)?.run);
+  renameSync(renamed, options.directory);
+  assert.deepEqual(runs, [cluster.run, undefined]);
 });
 
 const linuxOnly = { skip: process.platform === "linux" ? false : "reads /proc" };

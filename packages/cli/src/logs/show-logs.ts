@@ -6,7 +6,7 @@ import { setImmediate as yieldToEvents, setTimeout as wait } from "node:timers/p
 import { CommandError } from "../command-error.ts";
 import type { CommandContext } from "../context.ts";
 import { dataDirectory } from "../invocation.ts";
-import { readLocalCluster } from "@azimuth/local-cluster/local-files.ts";
+import { readLastPlan } from "@azimuth/local-cluster/local-files.ts";
 import { explainFileError } from "@azimuth/local-cluster/start-failure.ts";
 import { consoleOf } from "../where.ts";
 import { LogFile } from "./log-file.ts";
@@ -99,7 +99,7 @@ async function printLogs(
 /** Returns the name of each process that has a log, followed by its zone if it has one. */
 function listProcesses(directory: string): readonly (readonly [name: string, ...zone: string[]])[] {
   const folder = join(directory, "logs");
-  const { processes = [], regionAgents = [] } = readLocalCluster(directory) ?? {};
+  const { processes = [], regionAgents = [] } = readLastPlan(directory) ?? {};
   const specs = [...processes, ...regionAgents.flatMap((agent) => agent.processes)];
   // The logs of a further region are in a folder of its name.
   const files = existsSync(folder) ? readdirSync(folder, { recursive: true, encoding: "utf8" }) : [];

@@ -8,6 +8,7 @@
 // New connections go to the routers in the best state (packages/operator, router-choice.ts). A router that is shifted
 // or in a slow zone closes its own connections between requests, so that none fails.
 //   node deploy/balancer.ts --listen 0.0.0.0:8000 --to router-1:8000/7400,router-2:8000/7400
+import { once } from "node:events";
 import { connect, createServer, isIP, type LookupFunction, type Server, type Socket } from "node:net";
 import { formatAddress, parseAddress } from "@azimuth/foundation/address.ts";
 import { parseListen, parseWords } from "@azimuth/foundation/flags.ts";
@@ -173,11 +174,17 @@ export function parseBalancerArguments(words: readonly string[]) {
   return { ...parseListen("listen", listen), targets: to.split(",").map(parseTarget) };
 }
 
-export function startBalancer({ host, port, targets }: ReturnType<typeof parseBalancerArguments>): void {
+export function startBalancer({ host, port, targets }: ReturnType<typeof parseBalancerArguments>): Server {
   const { server, checkHealth } = createBalancer({ targets, connectLimitMs, holdTimeoutMs, askState });
   server.listen({ port, host, backlog: connectionsMax });
   const checkForEver = (): void => void checkHealth().then(() => setTimeout(checkForEver, checkEveryMs));
   checkForEver();
+  return server;
+}
+
+/** Makes a balancer listen at another address. Its connections stay open. */
+export async function moveBalancer(server: Server, host: string, port: number): Promise<void> {
+  await once(server.close().listen({ port, host, backlog: connectionsMax }), "listening");
 }
 
 function main(): void {

@@ -2,6 +2,8 @@
 // other services may start. It is ready when a signed request has succeeded and the tables of --tables exist. It also
 // keeps the root access key in a file, because a cluster on older volumes has a key that no compose file knows.
 //   node deploy/compose/endpoint.ts --listen 0.0.0.0:8000 --to router-1:8000/7400,… [--tables FILE] [--parameter N=V]
+import { once } from "node:events";
+import type { AddressInfo } from "node:net";
 import { setTimeout as wait } from "node:timers/promises";
 import type { Credentials } from "@azimuth/auth/sign-request.ts";
 import { parseFlags } from "@azimuth/foundation/flags.ts";
@@ -11,11 +13,11 @@ import { portTlsFlags, portTlsIn } from "@azimuth/foundation/tls/tls-flags.ts";
 import { openForDeclaredTables } from "@azimuth/console/control/open-database.ts";
 import { createTables } from "@azimuth/harness/tables/create-tables.ts";
 import type { TableSetup } from "@azimuth/harness/tables/table-setup.ts";
-import type { FetchJson } from "@azimuth/operator/http.ts";
+import { fetchThrough, type FetchJson } from "@azimuth/operator/http.ts";
 import { createFetchJson } from "@azimuth/operator/http-client.ts";
 import { stringAt } from "@azimuth/operator/json-fields.ts";
 import { parametersIn } from "@azimuth/operator/options/template-parameters.ts";
-import { parseBalancerArguments, startBalancer, type Target } from "../balancer.ts";
+import { moveBalancer, parseBalancerArguments, startBalancer, type Target } from "../balancer.ts";
 import { CredentialsFile } from "./credentials-file.ts";
 import { markReady, runMain, say } from "./main.ts";
 
@@ -47,16 +49,20 @@ if (import.meta.main) await runMain("endpoint", async () => {
     : await (await import("@azimuth/harness/tables/real-table-files.ts")).readTableFiles(files, {
       parameters, region, notify: say,
     });
-  startBalancer(balancer);
+  // A service may wait only for the port, so that opens when the tables exist.
+  const server = startBalancer(tables.length === 0 ? balancer : { ...balancer, host: "127.0.0.1", port: 0 });
+  await once(server, "listening");
   const fetchJson = createFetchJson(tls);
   let credentials: Credentials | undefined;
   while ((credentials = await findCredentials(fetchJson, balancer.targets)) === undefined) await wait(pollMs);
   const file = new CredentialsFile(credentialsFile, say);
   file.write(credentials);
-  const deps = { clock: createRealClock(), random: createRealRandom(), fetchJson };
+  const throughBalancer = fetchThrough(fetchJson, `127.0.0.1:${(server.address() as AddressInfo).port}`);
+  const deps = { clock: createRealClock(), random: createRealRandom(), fetchJson: throughBalancer };
   const client = openForDeclaredTables(deps, { endpoint: `http://127.0.0.1:${balancer.port}`, region, credentials });
   await client.send("ListTables", {});
   for (const name of await createTables(tables, client.send, client)) say(`Created the table ${name}.`);
+  if (tables.length > 0) await moveBalancer(server, balancer.host, balancer.port);
   markReady();
   say("The cluster serves requests.");
   for (const [name, url] of Object.entries(published)) if (url !== "") say(`${name}: ${url}`);

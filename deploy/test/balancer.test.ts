@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { connect, createServer, type AddressInfo, type Server, type Socket } from "node:net";
 import { test, type TestContext } from "node:test";
 import type { RouterState } from "@azimuth/operator/router-choice.ts";
-import { createBalancer, parseTarget } from "../balancer.ts";
+import { createBalancer, moveBalancer, parseTarget } from "../balancer.ts";
 
 const host = "127.0.0.1";
 
@@ -38,7 +38,7 @@ async function setUp(context: TestContext, servers: readonly Server[], holdTimeo
     targets: ports.map((port) => ({ host, port, healthPort: 1 })), connectLimitMs: 10_000, holdTimeoutMs,
     askState: async (target) => states.get(ports.indexOf(target.port)) ?? "healthy",
   });
-  return { port: await listen(context, server), checkHealth, states };
+  return { port: await listen(context, server), server, checkHealth, states };
 }
 
 test("connections are distributed round-robin and forwarded in both directions", async (context) => {
@@ -153,4 +153,14 @@ test("new connections spread evenly over the routers in the best state, and open
   assert.equal(await reachedWith("shifted", "shifted", "shifted"), "a;a;b;b;c;c;");
   held.write("still open");
   assert.equal(await new Promise((resolve) => held.once("data", resolve)), "still open");
+});
+
+test("a balancer that has moved serves only its new port", async (context) => {
+  const { port, server } = await setUp(context, [named("one")]);
+  const other = createServer();
+  const free = await listen(context, other);
+  other.close();
+  await moveBalancer(server, host, free);
+  assert.equal(await talk(free, "a"), "one;a");
+  await assert.rejects(talk(port, "a"), { code: "ECONNREFUSED" });
 });

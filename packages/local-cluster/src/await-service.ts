@@ -12,6 +12,7 @@ import { controlAgent } from "@azimuth/operator/request-record.ts";
 import { sendSigned } from "@azimuth/operator/signed-client.ts";
 import type { Credentials } from "./local-files.ts";
 import type { LocalCluster } from "./local-plan.ts";
+import { setupPortOf } from "./setup-ports.ts";
 
 const defaultPollMs = 15;
 /** A replica with more unapplied entries than this is replaying its log. */
@@ -25,6 +26,8 @@ const statusMs = 800;
 const stragglerMs = 10_000;
 /** The timeout of one request to the router, whose own timeout is five seconds. */
 const requestMs = 6_000;
+/** How long the endpoints may take to open. That includes a few restarts of a process that finds its port taken. */
+const openingMs = 30_000;
 
 export type Readiness =
   | {
@@ -85,6 +88,19 @@ export async function awaitService(
     }
     await wait(options.pollMs ?? defaultPollMs);
   }
+}
+
+/** Waits until the endpoints that were closed for --tables are open. Returns false if they do not open. */
+export async function awaitEndpoints(
+  fetchJson: FetchJson, cluster: LocalCluster, credentials: Credentials | undefined,
+): Promise<boolean> {
+  const awake = new AwakeTime(performance, 2 * requestMs);
+  for (const deadline = awake.now() + openingMs; awake.now() < deadline; await wait(defaultPollMs)) {
+    const ports = await Promise.all(cluster.routers.map(({ http }) => setupPortOf(fetchJson, http)));
+    if (ports.every((port) => port === null) && await servesRequests(fetchJson, cluster, credentials)) return true;
+    awake.tick();
+  }
+  return false;
 }
 
 async function checkReadiness(fetchJson: FetchJson, cluster: LocalCluster, rootKey?: Credentials): Promise<Readiness> {

@@ -14,6 +14,7 @@ import { readLastPlan, type Credentials } from "./local-files.ts";
 import type { LocalCluster } from "./local-plan.ts";
 import { withFirstRegion } from "./region-plan.ts";
 import { withRememberedOptions } from "./saved-options.ts";
+import { accessDuringSetup } from "./setup-ports.ts";
 import { ClusterError } from "./start-failure.ts";
 
 type Notify = ((message: string) => void) | undefined;
@@ -31,11 +32,13 @@ export async function readDeclaredTables(
 }
 
 export async function createDeclaredTables(
-  directory: string, tables: readonly TableSetup[], { endpoint, region }: LocalCluster,
+  directory: string, tables: readonly TableSetup[], cluster: LocalCluster,
   credentials: Credentials = { accessKeyId: "any", secretAccessKey: "any" }, notify?: Notify,
 ): Promise<void> {
   const { openForDeclaredTables } = await import("@azimuth/console/control/open-database.ts");
-  const deps = { clock: createRealClock(), random: createRealRandom(), fetchJson: fetchJsonOf(directory) };
+  const { fetchJson, cluster: { endpoint, region } } =
+    accessDuringSetup(directory, { fetchJson: fetchJsonOf(directory), cluster });
+  const deps = { clock: createRealClock(), random: createRealRandom(), fetchJson };
   const client = openForDeclaredTables(deps, { endpoint, region, credentials });
   let notifiedAt = deps.clock.now();
   await createTables(tables, client.send, {

@@ -16,7 +16,7 @@ import { rootKeyIn } from "@azimuth/operator/options/root-key-variables.ts";
 import { loadRocksDb, UnusableSystemError } from "@azimuth/storage/rocksdb-binding.ts";
 import { ensureAuthority, removeEmptyAuthority } from "@azimuth/foundation/tls/real-tls-folder.ts";
 import { instanceWithAuthority } from "@azimuth/foundation/tls/tls-flags.ts";
-import { awaitService, type AwaitOptions } from "./await-service.ts";
+import { awaitEndpoints, awaitService, type AwaitOptions } from "./await-service.ts";
 import { createDeclaredTables, forgetDeclaredTables, readDeclaredTables } from "./declared-tables.ts";
 import { lockDirectory } from "./directory-lock.ts";
 import { keyFileOf, nodeFolders, rejectEncryptionInMemory, settleKeyOfStart } from "./local-key.ts";
@@ -32,6 +32,7 @@ import { agentName, localTopology, planLocalCluster, startingFile, type LocalClu
 import { choosePorts } from "./local-ports.ts";
 import { checkRegionsOfStart, furtherRegionsOf, withFirstRegion } from "./region-plan.ts";
 import { savedOptions, withRememberedOptions } from "./saved-options.ts";
+import { accessDuringSetup } from "./setup-ports.ts";
 import { ClusterError, lowSpaceWarning, explainFileError, ProcessEnded, StartLogs } from "./start-failure.ts";
 
 export interface StartOptions extends ClusterOptions {
@@ -100,7 +101,7 @@ export async function startLocalCluster(options: StartOptions): Promise<StartedC
   try {
     const { cluster, credentials } = started;
     if (tables.length > 0) await createDeclaredTables(directory, tables, cluster, credentials, options.notify);
-    rmSync(startingFile(directory), { force: true });
+    await openEndpoints(directory, started);
     if (isLenient) for (const warning of lenientTableWarnings(tables)) warn(warning);
     return tableWarnings.length === 0 ? started : { ...started, tableWarnings };
   } catch (error) {
@@ -108,6 +109,15 @@ export async function startLocalCluster(options: StartOptions): Promise<StartedC
     if (!started.alreadyRan && options.embed === undefined) await stopLocalCluster(directory);
     throw isLenient ? error : withLeniencyAdvice(error, tables);
   }
+}
+
+/** Lets the routers and the gateway open the ports that they hold back for --tables, and waits for them. */
+async function openEndpoints(directory: string, { cluster, credentials }: StartedCluster): Promise<void> {
+  if (!existsSync(startingFile(directory))) return;
+  rmSync(startingFile(directory), { force: true });
+  if (await awaitEndpoints(fetchJsonOf(directory), cluster, credentials)) return;
+  throw new ClusterError(`The tables exist, but ${cluster.endpoint} does not open: another program may have taken ` +
+    `its port. The logs are in ${join(directory, "logs")}.`);
 }
 
 async function startOrRepair(options: StartOptions): Promise<StartedCluster> {
@@ -305,7 +315,8 @@ async function untilServed(
   check: (isServed: boolean) => Promise<void>,
 ): Promise<Service> {
   const { directory, quietMs = defaultQuietMs } = options;
-  const readiness = await awaitService(fetchJson, cluster, {
+  const access = accessDuringSetup(directory, { fetchJson, cluster });
+  const readiness = await awaitService(access.fetchJson, access.cluster, {
     quietMs, check, rootKey: options.rootKey, pollMs: options.embed && embeddedPollMs,
     notify: (waitingFor, seconds) => options.notify?.(`Waiting for ${waitingFor} (${seconds} s).`),
   });

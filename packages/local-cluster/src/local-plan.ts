@@ -153,7 +153,8 @@ export function planLocalCluster(input: PlanInput): LocalCluster {
   const services = [
     ...specs.map((spec) => ({ ...spec, ...(regions && { region: topology.name }) })),
     ...(isSingleProcess(options) ? furtherServices : []),
-    ...(regions === undefined ? [] : [gatewaySpec(endpointAddress(options, ports.endpoint), regions, options)]),
+    ...(regions === undefined ? []
+      : [gatewaySpec(endpointAddress(options, ports.endpoint), regions, options, startingFlag(input))]),
     consoleSpec({ ...members, listen, cluster: input.cluster, plan: join(input.directory, "cluster.json") }),
   ];
   const received = clusterOptions.filter(({ name, processes }) =>
@@ -200,7 +201,7 @@ export function keyReference(directory: string): string {
   return join(directory, "key-reference");
 }
 
-/** Returns the file that makes the endpoint's health checks fail until the tables of --tables exist. */
+/** Returns the file that keeps the endpoint's ports closed until the tables of --tables exist. */
 export function startingFile(directory: string): string {
   return join(directory, "creating-tables");
 }
@@ -233,6 +234,10 @@ export function tlsFlag(tls: PortTls | undefined): readonly string[] {
 /** Returns the folder in which a region keeps its backups without `--archive`. `region` is "" for the first. */
 export function archivePath(directory: string, region = ""): string {
   return join(directory, region, archiveFolder);
+}
+
+function startingFlag({ options, directory }: PlanInput): readonly string[] {
+  return options.tables?.length ? ["--starting-file", startingFile(directory)] : [];
 }
 
 function isNode({ kind }: ServiceSpec): boolean {
@@ -290,9 +295,7 @@ function deploymentOf(input: PlanInput, further?: RegionPorts): Deployment {
       http: localAddress(routerPorts[index]?.http),
     }),
     storageArguments: ["--key-reference", keyReference(directory), ...defaultArchive],
-    routerArguments: [
-      ...regionArguments(input), ...(options.tables?.length ? ["--starting-file", startingFile(directory)] : []),
-    ],
+    routerArguments: [...regionArguments(input), ...startingFlag(input)],
   };
 }
 

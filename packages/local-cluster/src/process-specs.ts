@@ -128,9 +128,9 @@ export function consoleSpec(settings: ConsoleSettings): ServiceSpec {
 }
 
 export function gatewaySpec(
-  listen: string, regions: readonly RegionEndpoint[], { otherServices }: ClusterOptions,
+  listen: string, regions: readonly RegionEndpoint[], { otherServices }: ClusterOptions, more: readonly string[],
 ): ServiceSpec {
-  const words = ["--listen", listen, "--to", formatRegionEndpoints(regions)];
+  const words = ["--listen", listen, "--to", formatRegionEndpoints(regions), ...more];
   if (otherServices !== undefined) words.push("--other-services", otherServices);
   return { name: "gateway", zone: null, kind: "gateway", arguments: words };
 }

@@ -75,3 +75,11 @@ export function rejectCrossSite(
 export function withKeptConnections(fetchJson: FetchJson): FetchJson {
   return (url, options) => fetchJson(url, { keepAlive: (options.method ?? "GET") === "GET", ...options });
 }
+
+/** Returns a client that connects to `address`, but keeps the Host header of each URL, which a signature covers. */
+export function fetchThrough(fetchJson: FetchJson, address: string): FetchJson {
+  return (url, options) => {
+    const { host, pathname, search } = new URL(url);
+    return fetchJson(`http://${address}${pathname}${search}`, { ...options, headers: { host, ...options.headers } });
+  };
+}

@@ -1,7 +1,6 @@
 // Starts a request router on a host: its own process, or one that it shares (packages/operator, process-host.ts). It
 // parses the flags, gives the router (request-router.ts) its clock, network and random numbers, puts the HTTP server in
 // front of it, and stops both on request. A second HTTP port serves health, status and metrics to operators.
-import { existsSync } from "node:fs";
 import { clockSkewMs } from "@azimuth/auth/verify-request.ts";
 import { ActiveFaults } from "@azimuth/faults/active-faults.ts";
 import { faultsRoute } from "@azimuth/faults/faults-route.ts";
@@ -27,9 +26,11 @@ import { ownHostsOf } from "@azimuth/access/authentication/strict-signatures.ts"
 import { createRealSpanRecorder } from "@azimuth/tracing/recording/real-span-recorder.ts";
 import { parseRouterArguments, type RouterArguments } from "./arguments.ts";
 import { createRealFunctions } from "@azimuth/aws-services/lambda/functions/real-functions.ts";
-import { createHttpServer, type HttpServer } from "./http-server.ts";
+import { ClientPorts, type ClientPort } from "./ports/client-ports.ts";
+import { createHttpServer } from "./http-server.ts";
 import { createSignalMetrics } from "./metrics/signal-metrics.ts";
 import { createForwarder } from "./other-services/real-forwarder.ts";
+import { openWhenStarted } from "./ports/real-starting-file.ts";
 import { recordRoutes, replicationRoutes } from "./record/record-routes.ts";
 import { gatewayOf, openRegions } from "./regions/real-regions.ts";
 import { createRequestRouter, type RequestRouter, type RequestRouterDeps } from "./request-router.ts";
@@ -91,18 +92,18 @@ function start(
   );
   router.start();
   const certificates = publicCertificates({ certificate: args.certificate, folder: tls.folder, hosts }, log);
-  const serve = (port: number, vpcEndpoint?: string): HttpServer => createHttpServer({
-    host: listen.host,
-    port,
+  const serve = ({ vpcEndpoint, ...at }: ClientPort, onListening: (port: number) => void) => createHttpServer({
+    ...at,
+    onListening,
     region,
     clock,
-    random: random.split(`request-ids/${port}`),
+    random: random.split(`request-ids/${at.port}`),
     log,
     scope,
     certificates,
     rejectGet: args.rejectGet,
     forward: args.otherServices === undefined ? undefined : createForwarder(args.otherServices, clock, scope),
-    isHealthy: () => router.isReady(), isStarting: () => startingFile !== undefined && existsSync(startingFile),
+    isHealthy: () => router.isReady(),
     closesConnections: () => router.avoidance() !== undefined,
     unanswered(requestId) {
       router.recorder.unanswered(requestId);
@@ -117,12 +118,13 @@ function start(
     handle: (request, respond, fail) =>
       void router.handle(routerRequest(regions.asSent(request), vpcEndpoint)).then(respond, fail),
   });
-  const servers = [serve(listen.port), ...Array.from(args.vpcEndpoints, ([id, port]) => serve(+port, id))];
-  host.onStop(createShutdown(router, servers, () => host.exit(0)));
+  const ports = new ClientPorts({ serve, openWhenStarted: (open) => openWhenStarted(clock, startingFile, open) },
+    [listen, ...Array.from(args.vpcEndpoints, ([vpcEndpoint, port]) => ({ ...listen, port: +port, vpcEndpoint }))]);
+  host.onStop(createShutdown(router, ports, () => host.exit(0)));
   const status = (): unknown =>
     ({ ...routerStatus(router, args, clock.wallNow()), ...regions.status(), peers: transport.peers() });
   const routes = {
-    ...adminRoutes(router, transport, metrics, status),
+    ...adminRoutes(router, ports, transport, metrics, status),
     ...recordRoutes(router.recorder),
     ...(router.replication && replicationRoutes(router.replication)),
     ...regions.routes(() => router.isReady()),
@@ -147,24 +149,26 @@ function handleEscapedErrors(host: RouterHost, log: Logger, name: string): void 
   });
 }
 
-function createShutdown(router: RequestRouter, servers: readonly HttpServer[], exit: () => void): () => void {
+function createShutdown(router: RequestRouter, ports: ClientPorts, exit: () => void): () => void {
   let stopping = false;
   return () => {
     if (stopping) return;
     stopping = true;
-    const drained = servers.map((server) => new Promise<void>((done) => server.drain(done)));
-    void Promise.all(drained).then(() => router.stop(exit));
+    void ports.drain().then(() => router.stop(exit));
   };
 }
 
 function adminRoutes(
-  router: RequestRouter, transport: StreamTransport, metrics: PrometheusMetrics, status: () => unknown,
+  router: RequestRouter, ports: ClientPorts, transport: StreamTransport, metrics: PrometheusMetrics,
+  status: () => unknown,
 ) {
   const measureRequests = createSignalMetrics(metrics, router.metrics.totals, router.recorder);
   const measureLinks = createLinkMetrics(metrics);
   return {
-    "GET /health": () =>
-      ({ status: router.isReady() ? 200 : 503, json: { ready: router.isReady(), state: router.state() } }),
+    "GET /health": () => ({
+      status: router.isReady() ? 200 : 503,
+      json: { ready: router.isReady(), state: router.state(), setupPort: ports.setupPort },
+    }),
     "GET /readiness": () => readinessResponse(router.readiness()),
     "GET /status": () => ({ status: 200, json: status() }),
     "GET /capacity": () => ({ status: 200, json: { tables: router.usage(), keys: router.recorder.hotKeys() } }),

@@ -18,7 +18,7 @@ export interface TestServer {
 }
 
 type Given =
-  | "forward" | "rejectGet" | "clock" | "log" | "host" | "port" | "isHealthy" | "isStarting"
+  | "forward" | "rejectGet" | "clock" | "log" | "host" | "port" | "isHealthy"
   | "handleGet" | "handleOther" | "unanswered";
 
 export interface TestServerOptions extends Partial<Pick<HttpServerConfig, Given>> {

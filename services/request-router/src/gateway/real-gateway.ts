@@ -15,13 +15,14 @@ import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { ProcessHost } from "@azimuth/operator/hosting/process-host.ts";
 import { createLineLogger } from "@azimuth/operator/line-logger.ts";
 import { parseRegionEndpoints } from "@azimuth/operator/regions/region-sources.ts";
-import { createHttpServer, type Respond } from "../http-server.ts";
+import { createHttpServer, type HttpServer, type Respond } from "../http-server.ts";
+import { openWhenStarted } from "../ports/real-starting-file.ts";
 import { chooseRegion } from "./choose-region.ts";
 import { forwardingOf, forwardingPurpose } from "./forwarding.ts";
 
 const gatewayFlags = {
   listen: { kind: "text", required: true }, to: { kind: "text", required: true }, ...portTlsFlags, ...certificateFlags,
-  "other-services": { kind: "text" },
+  "other-services": { kind: "text" }, "starting-file": { kind: "text" },
 } as const;
 
 /** Closes an idle connection long before a router does. */
@@ -57,16 +58,18 @@ function start(host: ProcessHost): void {
   const log = createLineLogger(clock, host.write, { process: "gateway" }, { level: "info" });
   const relay = new Relay(host, urlByRegion, folderSecret(folder, forwardingPurpose));
   clock.every(sweepMs, () => relay.sweep());
-  const server = createHttpServer({
-    ...listen, clock, log, scope, random: createRealRandom(), region: "",
+  const certificates = publicCertificates({ certificate: certificateIn(flags), folder, hosts: [listen.host] }, log);
+  let server: HttpServer | undefined;
+  openWhenStarted(clock, flags["starting-file"], () => (server = createHttpServer({
+    ...listen, clock, log, scope, random: createRealRandom(), region: "", certificates,
     isForwardedBehind: flags["other-services"] !== "",
-    certificates: publicCertificates({ certificate: certificateIn(flags), folder, hosts: [listen.host] }, log),
     relay: (exchange, respond) => relay.pass(exchange, respond),
     handle: (_request, _respond, fail) => fail(new Error("the gateway relays every request")),
-  });
+  })));
   let isStopping = false;
   host.onStop(() => {
-    if (!isStopping) server.drain(() => host.exit(0));
+    if (server === undefined) host.exit(0);
+    else if (!isStopping) server.drain(() => host.exit(0));
     isStopping = true;
   });
 }

@@ -55,6 +55,8 @@ interface Contact {
   /** When the node last responded to any request. */
   heardAt: number;
   silent: boolean;
+  /** Its zone, once it has been pinged in a round. */
+  zone?: string;
 }
 
 export function createReachability(deps: ReachabilityDeps): Reachability {
@@ -83,8 +85,15 @@ export function createReachability(deps: ReachabilityDeps): Reachability {
 
   const round = (): void => {
     const names = new Set<string>();
-    for (const { name } of deps.nodes()) names.add(name);
-    for (const name of contacts.keys()) if (!names.has(name)) contacts.delete(name);
+    for (const { name, zone } of deps.nodes()) {
+      names.add(name);
+      contactOf(name).zone = zone;
+    }
+    for (const [name, contact] of contacts) {
+      if (names.has(name)) continue;
+      contact.silent = false;
+      if (contact.heardAt < clock.now() - recentMs) contacts.delete(name);
+    }
     deps.ranks?.retain(names);
     for (const name of names) ping(name);
     timer = clock.after(pingPeriodMs * (0.8 + 0.4 * random.next()), round);
@@ -136,6 +145,10 @@ export function createReachability(deps: ReachabilityDeps): Reachability {
       for (const { name, zone } of deps.nodes()) {
         zones.add(zone);
         if ((contacts.get(name)?.heardAt ?? -Infinity) >= since) reached.add(zone);
+      }
+      // A founding node that the map does not list yet may be the only one of its zone that has responded so far.
+      for (const { zone = "", heardAt } of contacts.values()) {
+        if (heardAt >= since && zones.has(zone)) reached.add(zone);
       }
       return reached.size * 2 > zones.size;
     },

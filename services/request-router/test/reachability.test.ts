@@ -239,3 +239,19 @@ test("a node is silent after a timeout with no other response, or a broken conne
   nextRound();
   assert.deepEqual(silent(), [], "who has left is forgotten");
 });
+
+test("a zone stays reached for 2.5 s by the response of a node that the first maps omit", () => {
+  const { reachability, hear, pass, nodes, nextRound } = alone();
+  nodes.push({ name: "three", zone: "b" });
+  reachability.start();
+  hear("three");
+  pass(100);
+  hear("one");
+  nodes.pop();
+  assert.equal(reachability.reachesMajority(), true);
+  nextRound();
+  assert.equal(reachability.reachesMajority(), true);
+  pass(2401);
+  nextRound();
+  assert.deepEqual([reachability.reachesMajority(), reachability.responding()], [false, ["one"]]);
+});

@@ -1,7 +1,9 @@
 // The HTTP server of the console and the host agent (each machine's supervisor): node:http around an HttpHandler, with
 // limits on the size and duration of requests. Malformed input gets an error status and a one-sentence message.
+// The console's responses are compressed for clients that accept gzip.
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { AddressInfo, Socket } from "node:net";
+import { gzip } from "node:zlib";
 import { type Address, formatAddress, parseAddress } from "@azimuth/foundation/address.ts";
 import { type Logger, silentLogger } from "@azimuth/foundation/logger.ts";
 import { isHostAmong, isLoopback } from "@azimuth/foundation/operators-port.ts";
@@ -12,10 +14,13 @@ import type { Certificates } from "@azimuth/foundation/tls/real-certificates.ts"
 import { hasValidLogin, type Login } from "@azimuth/foundation/tls/real-login.ts";
 import { acceptHttps, acceptMembers, isFromMember, lacksCertificate } from "@azimuth/foundation/tls/real-ports.ts";
 import type { PortTls } from "@azimuth/foundation/tls/tls-flags.ts";
-import { failure, rejectCrossSite, type HttpHandler, type HttpReply } from "./http.ts";
+import { acceptsGzip, failure, rejectCrossSite, type HttpHandler, type HttpReply, type HttpRequest } from "./http.ts";
 
 const bodyBytesMax = 64 * 1024;
-const connectionsMax = 256;
+/** A browser opens six connections, and a class opens the console at the same time. */
+const connectionsMax = { agent: 256, console: 1_024 } as const;
+/** A shorter body fits into one packet. */
+const compressedBytesMin = 1_024;
 const monitoringPaths: readonly string[] = ["/health", "/metrics"];
 
 export interface HttpServer {
@@ -54,7 +59,7 @@ export function startHttpServer(options: HttpServerOptions): Promise<HttpServer>
   // The server does not track connections that have not sent a request yet.
   const sockets = new Set<Socket>();
   server.on("connection", (socket) => sockets.add(socket.once("close", () => sockets.delete(socket))));
-  server.maxConnections = connectionsMax;
+  server.maxConnections = connectionsMax[options.port];
   server.on("request", (request, response) => {
     whenRunning(scope).then(() => handle(options, request)).then(
       (reply) => send(options, request, response, reply),
@@ -127,15 +132,22 @@ function send(
 ): void {
   const raw = typeof reply.body === "string" || reply.body instanceof Uint8Array;
   const body = raw ? Buffer.from(reply.body as string | Uint8Array) : Buffer.from(`${JSON.stringify(reply.body)}\n`);
-  response.writeHead(reply.status, {
-    "content-type": reply.contentType ?? (raw ? "text/plain; charset=utf-8" : "application/json"),
-    "content-length": body.length,
-    "cache-control": "no-store",
-    "x-content-type-options": "nosniff",
-    ...options.headers,
-    ...reply.headers,
-  });
-  response.end(request.method === "HEAD" ? undefined : body);
+  const write = (bytes: Buffer, encoding?: string): void => {
+    response.writeHead(reply.status, {
+      "content-type": reply.contentType ?? (raw ? "text/plain; charset=utf-8" : "application/json"),
+      "content-length": bytes.length,
+      ...(encoding !== undefined && { "content-encoding": encoding }),
+      "cache-control": "no-store",
+      "x-content-type-options": "nosniff",
+      ...options.headers,
+      ...reply.headers,
+    });
+    response.end(request.method === "HEAD" ? undefined : bytes);
+  };
+  const compresses = options.port === "console" && body.length >= compressedBytesMin &&
+    reply.headers?.["content-encoding"] === undefined && acceptsGzip(request.headers as HttpRequest["headers"]);
+  if (compresses) gzip(body, (error, compressed) => (error === null ? write(compressed, "gzip") : write(body)));
+  else write(body);
 }
 
 function closeServer(server: Server, sockets: ReadonlySet<Socket>): Promise<void> {

@@ -47,6 +47,14 @@ export function loginHeaders(login: string | undefined): Readonly<Record<string,
   return login === undefined ? {} : { authorization: `Basic ${Buffer.from(login).toString("base64")}` };
 }
 
+/** Returns whether a request's Accept-Encoding header lists gzip with a weight above zero. */
+export function acceptsGzip(headers: HttpRequest["headers"]): boolean {
+  return (headers["accept-encoding"] ?? "").split(",").some((coding) => {
+    const [name, weight = "q=1"] = coding.toLowerCase().split(";").map((part) => part.trim());
+    return name === "gzip" && Number(weight.slice("q=".length)) > 0;
+  });
+}
+
 export function failure(status: number, error: string): HttpReply {
   return { status, body: { error } };
 }

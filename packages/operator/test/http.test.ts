@@ -1,6 +1,10 @@
 import assert from "node:assert/strict";
+import { once } from "node:events";
+import { get, type IncomingMessage } from "node:http";
 import { connect } from "node:net";
+import { buffer } from "node:stream/consumers";
 import { test } from "node:test";
+import { gunzipSync, gzipSync } from "node:zlib";
 import { rejectCrossSite } from "@azimuth/operator/http.ts";
 import { createFetchJson } from "@azimuth/operator/http-client.ts";
 import { splitAddress, startHttpServer } from "@azimuth/operator/http-server.ts";
@@ -38,6 +42,26 @@ test("a host name with dots is served only if it is one of the server's names", 
   assert.equal(await statusOf("DB.default.svc:8080"), 200);
   assert.equal(await statusOf("other.default.svc:8080"), 403);
   assert.equal(await statusOf("db.default.svc:8080", "http://other.example"), 403);
+});
+
+test("the console compresses a long response once, and only for a client that accepts gzip", async (context) => {
+  const text = "node-1 leads. ".repeat(1_000);
+  const packed = { body: gzipSync(text, { level: 0 }), headers: { "content-encoding": "gzip" } };
+  const server = await startHttpServer({
+    listen: "127.0.0.1:0", port: "console", failed: unexpected,
+    handler: async ({ path }) => ({ status: 200, ...(path === "/packed" ? packed : { body: path === "/long" ? text : "short" }) }),
+  });
+  context.after(() => server.close());
+  const read = async (path: string, accepted: string) => {
+    const sent = get(`http://${server.address}${path}`, { agent: false, headers: { "accept-encoding": accepted } });
+    const [response] = await once(sent, "response") as [IncomingMessage];
+    const [bytes, encoding] = [await buffer(response), response.headers["content-encoding"]];
+    return [encoding, String(encoding === "gzip" ? gunzipSync(bytes) : bytes)];
+  };
+  for (const accepted of ["gzip", "br, GZIP;q=0.5"]) assert.deepEqual(await read("/long", accepted), ["gzip", text]);
+  for (const accepted of ["", "identity", "br", "gzip; q=0"]) assert.deepEqual(await read("/long", accepted), [undefined, text]);
+  assert.deepEqual(await read("/short", "gzip"), [undefined, "short"]);
+  assert.deepEqual(await read("/packed", "gzip"), ["gzip", text]);
 });
 
 test("an address is split at its last colon and rejected when it has no port", () => {

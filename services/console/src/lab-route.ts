@@ -1,7 +1,7 @@
 // Serves the lab (packages/lab) under /lab/. Its files are loaded and compressed on first use and then cached, so the
 // lab costs nothing until a browser visits the console.
 import { gzipSync } from "node:zlib";
-import { failure, type HttpHandler } from "@azimuth/operator/http.ts";
+import { acceptsGzip, failure, type HttpHandler } from "@azimuth/operator/http.ts";
 
 /** Returns the contents of the lab's files by name. */
 export type LabFiles = () => Promise<Readonly<Record<string, string>>>;
@@ -33,7 +33,7 @@ export function createLabRoute(labFiles: LabFiles, contentTypes: Readonly<Record
     const name = path.slice("/lab/".length) || "index.html";
     const file = files.get(name);
     if (file === undefined) return failure(404, "There is no such page.");
-    const isPacked = /\bgzip\b/.test(headers["accept-encoding"] ?? "");
+    const isPacked = acceptsGzip(headers);
     return {
       status: 200, body: isPacked ? file.packed : file.text, contentType: contentTypes[name.split(".").at(-1) ?? ""],
       headers: { "content-security-policy": policy, ...(isPacked ? { "content-encoding": "gzip" } : {}) },

@@ -16,7 +16,7 @@ import { planWith } from "../../packages/local-cluster/test/sample-plan.ts";
 import type { parseBalancerArguments } from "../balancer.ts";
 import { parseAgentFlags } from "../compose/agent.ts";
 import { endpointFlags, parseEndpointArguments } from "../compose/endpoint.ts";
-import { readComposeServices, root, userVariables, wordsOf } from "./compose-file.ts";
+import { readComposeServices, root, userVariables, wordsOf, type ComposeService } from "./compose-file.ts";
 
 type Environment = Readonly<Record<string, string>>;
 
@@ -28,7 +28,7 @@ const programs = {
   "deploy/compose/endpoint.ts": { read: parseEndpointArguments, flags: Object.keys(endpointFlags) },
 } as const;
 
-const initialKeyVariables = ["AZIMUTH_INITIAL_ACCESS_KEY_ID", "AZIMUTH_INITIAL_SECRET_ACCESS_KEY"];
+const keyVariables = ["INITIAL", "ROOT"].flatMap((kind) => [`AZIMUTH_${kind}_ACCESS_KEY_ID`, `AZIMUTH_${kind}_SECRET_ACCESS_KEY`]);
 
 /** Parses a command line as its program does. For an agent, parses the command line of the process that it owns. */
 function readCommand(words: readonly string[], environment: Environment): readonly unknown[] {
@@ -44,7 +44,7 @@ function readCommand(words: readonly string[], environment: Environment): readon
   const known = Object.entries(programs).find(([path]) => program.endsWith(path))?.[1];
   assert.ok(known !== undefined, `${program} has no parser here`);
   // The command `azimuth` in the container reads the address of the console.
-  const variables: readonly string[] = [...known.flags.map(variableOf), "AZIMUTH_CONSOLE", ...initialKeyVariables];
+  const variables: readonly string[] = [...known.flags.map(variableOf), "AZIMUTH_CONSOLE", ...keyVariables];
   const ignored = Object.keys(environment).filter((name) => name.startsWith("AZIMUTH_") && !variables.includes(name));
   assert.deepEqual(ignored, [], `${program} does not read these`);
   return [known.read(rest, environment)];
@@ -104,6 +104,27 @@ test("what a user may set for docker-compose.yml reaches the processes", () => {
   const services = readComposeServices(values);
   assert.deepEqual(services.get("balancer")?.ports, ["127.0.0.1:9000:8000"]);
   assert.deepEqual(services.get("console")?.ports, ["127.0.0.1:9001:8080"]);
+});
+
+test("compose.shared.yml gives every node a root key and the console both logins, and has no default for them", () => {
+  const text = readFileSync(join(root, "deploy", "compose.shared.yml"), "utf8");
+  const required: Environment = {
+    AZIMUTH_SHARED_ADDRESS: "192.0.2.7", AZIMUTH_LOGIN: "ada:secret", AZIMUTH_GUEST_LOGIN: "guest:class",
+    AZIMUTH_ROOT_ACCESS_KEY_ID: "ada", AZIMUTH_ROOT_SECRET_ACCESS_KEY: "a-long-secret",
+  };
+  for (const name of Object.keys(required)) assert.ok(text.includes(`\${${name}:?`), name);
+  const filled = text.replaceAll(/\$\{(\w+)(?::[-?]([^}]*))?\}/g, (_, name: string, fallback: string) => required[name] ?? fallback);
+  const { services } = parse(filled) as { services: Record<string, ComposeService> };
+  const own = readComposeServices();
+  assert.deepEqual(Object.keys(services).toSorted(), [...readCompose().keys()].toSorted());
+  for (const [name, { environment }] of Object.entries(services)) {
+    const [read] = readCommand(wordsOf(own.get(name)!), { ...own.get(name)?.environment, ...environment });
+    assert.partialDeepStrictEqual(read, {
+      node: { config: { rootKey: { accessKeyId: "ada" } } }, router: { endpoint: "http://192.0.2.7:8000" },
+      balancer: { published: { Console: "http://192.0.2.7:8080" } },
+      console: { login: { given: "ada:secret", isWaived: false }, guestLogin: "guest:class" },
+    }[name.split("-")[0]!], name);
+  }
 });
 
 test("the processes of docker-compose.yml are configured with each other's real addresses", () => {

@@ -13,6 +13,13 @@ security: [{}, { login: [] }]
 
 # These routes serve the console's page and the command line. They may change in any version.
 x-internal-routes:
+  - GET /
+  - GET /*
+  - GET /lab
+  - GET /lab/*
+  - GET /api/drills/report/*
+  - GET /api/experiments/report/*
+  - GET /api/incident/debriefs/*
   - GET /metrics
   - GET /metrics/all
   - GET /api/now
@@ -610,7 +617,9 @@ components:
     login:
       type: http
       scheme: basic
-      description: The console's login. It is needed if the console was given one, or listens beyond loopback.
+      description: >-
+        The console's login. It is needed if the console was given one, or listens beyond loopback. The guest login
+        gets status 403 from every route that changes the cluster or can show keys or items.
 
   requestBodies:
     Target:

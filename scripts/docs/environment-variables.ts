@@ -40,6 +40,7 @@ export const variableSections: readonly VariableSection[] = [
     variables: {
       AZIMUTH_LOGIN: "`NAME:PASSWORD` that the console requires of every caller. Commands send it to a remote " +
         "console whose URL has no login.",
+      AZIMUTH_GUEST_LOGIN: "`NAME:PASSWORD` of the console's guest login. See docs/guides/sharing.md.",
       AZIMUTH_ROOT_ACCESS_KEY_ID: "The root access key, instead of a generated one. See docs/guides/access.md.",
       AZIMUTH_ROOT_SECRET_ACCESS_KEY: "The root access key, instead of a generated one. See docs/guides/access.md.",
       AZIMUTH_TLS_CERT: "The absolute paths of your PEM certificate and key for the endpoint and the console.",
@@ -72,6 +73,7 @@ export const variableSections: readonly VariableSection[] = [
       AZIMUTH_PORT: "The published port of the endpoint. Default: 8000.",
       AZIMUTH_CONSOLE_PORT: "The published port of the console. Default: 8080.",
       AZIMUTH_PUBLISHED_CONSOLE: "The console's address that the endpoint prints at its start. The file sets it.",
+      AZIMUTH_SHARED_ADDRESS: "The IP address on which `deploy/compose.shared.yml` also publishes both ports.",
       AZIMUTH_SHOP_PORT: "The published port of the example shop. Default: 8081.",
       AZIMUTH_INITIAL_ACCESS_KEY_ID: "The root access key of a new cluster. An existing one keeps its own.",
       AZIMUTH_INITIAL_SECRET_ACCESS_KEY: "The root access key of a new cluster. An existing one keeps its own.",

@@ -10,6 +10,7 @@ import { clientEnvironment, clientVariables, powerShellEnvironment, type ClientC
 import { CommandError } from "./command-error.ts";
 import { jsonText, type CommandContext } from "./context.ts";
 import { connect } from "./cluster/cluster-client.ts";
+import { generatedGuestLogin, machineAddresses, sharingText } from "./cluster/shared-addresses.ts";
 import { isInCompose, remoteService } from "./find-service.ts";
 import { evaluationLine, type Shell } from "./shell.ts";
 import { resolvePaths } from "@azimuth/local-cluster/resolve-paths.ts";
@@ -150,6 +151,7 @@ function summaryJson({ cluster, credentials, alreadyRan }: StartedCluster, direc
   const endpoints = [endpoint, ...otherEndpointsOf(cluster.ports)];
   return {
     endpoint, endpoints, region, regions, console, credentials: credentials ?? null, directory, wasRunning: alreadyRan,
+    ...(cluster.shared && { addresses: machineAddresses(), guestLogin: generatedGuestLogin(cluster, directory) }),
   };
 }
 
@@ -185,7 +187,7 @@ function summaryText(
   lab         ${cluster.console}/lab/   lessons and challenges
   metrics     ${cluster.console}/metrics/all   for Prometheus
 ${keys}${encrypted}  for HTTPS   ${trusted}
-${openPorts}`;
+${openPorts}${sharingText(cluster, directory)}`;
 }
 
 async function nextSteps(

@@ -7,7 +7,7 @@ import { existsSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import { openLocalSockets } from "@azimuth/rpc/grpc-local-sockets.ts";
-import { parseFlags } from "@azimuth/foundation/flags.ts";
+import { parseFlags, type FlagValues } from "@azimuth/foundation/flags.ts";
 import { nodesPerZoneOf } from "@azimuth/model/topology.ts";
 import type { ProcessesReply } from "@azimuth/operator/agent-commands.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";
@@ -28,7 +28,9 @@ import {
   forgetInMemoryData, forgetPids, hasEmptyPlan, makeDirectory, readLastPlan, readLocalCluster, tlsFolder,
   writeCredentials, writeLocalCluster, type Credentials,
 } from "./local-files.ts";
-import { agentName, localTopology, planLocalCluster, startingFile, type LocalCluster } from "./local-plan.ts";
+import {
+  agentName, localTopology, planLocalCluster, startingFile, type Inherited, type LocalCluster,
+} from "./local-plan.ts";
 import { choosePorts } from "./local-ports.ts";
 import { checkRegionsOfStart, furtherRegionsOf, withFirstRegion } from "./region-plan.ts";
 import { savedOptions, withRememberedOptions } from "./saved-options.ts";
@@ -84,7 +86,7 @@ const portAttemptsMax = 4;
 /** The settings that the processes inherit as environment variables, and that cluster.json must therefore record. */
 const inheritedFlags = {
   "strict-tls": { kind: "text" }, "strict-signatures": { kind: "boolean" }, "tls-cert": { kind: "text" },
-  login: { kind: "text" },
+  login: { kind: "text" }, "guest-login": { kind: "text" }, "no-login": { kind: "boolean" },
 } as const;
 
 export async function startLocalCluster(options: StartOptions): Promise<StartedCluster> {
@@ -198,7 +200,7 @@ async function startAfresh(options: StartOptions, last: LocalCluster | undefined
   }
   const isStrict = variables["strict-tls"] !== "" || merged.strictTls === true;
   const strictSignatures = variables["strict-signatures"] || merged.strictSignatures;
-  const inherited = { certificate: variables["tls-cert"], hasLogin: variables.login !== "" };
+  const inherited = inheritedOf(variables, merged);
   if (last?.inherited?.hasLogin && !inherited.hasLogin) {
     options.notify?.("AZIMUTH_LOGIN is no longer set, so the console no longer asks for that login.");
   }
@@ -236,6 +238,12 @@ async function startAfresh(options: StartOptions, last: LocalCluster | undefined
       release();
     }
   }
+}
+
+function inheritedOf(variables: FlagValues<typeof inheritedFlags>, { shared }: ClusterOptions): Inherited {
+  const generated = shared === true && !variables["no-login"] ? "generated" : undefined;
+  const guestLogin = variables["guest-login"] === "" ? generated : "given";
+  return { certificate: variables["tls-cert"], hasLogin: variables.login !== "", ...(guestLogin && { guestLogin }) };
 }
 
 async function checkRocksDb(): Promise<void> {

@@ -73,6 +73,8 @@ export interface Inherited {
   /** The path of the user's certificate; empty without one. */
   readonly certificate: string;
   readonly hasLogin: boolean;
+  /** The source of the console's guest login; absent if it has none. */
+  readonly guestLogin?: "given" | "generated" | undefined;
 }
 
 export interface DirectoryIdentity {

@@ -18,13 +18,14 @@ export function unappliedVariables(
   environment: Readonly<Record<string, string | undefined>>, { inherited }: LocalCluster,
   credentials: Credentials | undefined,
 ): readonly string[] {
-  const { AZIMUTH_TLS_CERT: certificate, AZIMUTH_LOGIN: login } = environment;
+  const { AZIMUTH_TLS_CERT: certificate, AZIMUTH_LOGIN: login, AZIMUTH_GUEST_LOGIN: guestLogin } = environment;
   const { AZIMUTH_ROOT_ACCESS_KEY_ID: id, AZIMUTH_ROOT_SECRET_ACCESS_KEY: secret } = environment;
   const hasOtherKey = id && credentials && (id !== credentials.accessKeyId || secret !== credentials.secretAccessKey);
   return [
     ...(hasOtherKey ? ["AZIMUTH_ROOT_ACCESS_KEY_ID (it has another root key)"] : []),
     ...(certificate && certificate !== inherited?.certificate ? ["AZIMUTH_TLS_CERT (it has another certificate)"] : []),
     ...(login && !inherited?.hasLogin ? ["AZIMUTH_LOGIN (it was started without a login)"] : []),
+    ...(guestLogin && inherited?.guestLogin !== "given" ? ["AZIMUTH_GUEST_LOGIN (it was started without it)"] : []),
   ];
 }
 

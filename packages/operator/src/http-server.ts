@@ -39,6 +39,8 @@ export interface HttpServerOptions {
   readonly handler: HttpHandler;
   /** The login that every path requires, except /health and /metrics. */
   readonly login?: Login | undefined;
+  /** A second login, as NAME:PASSWORD. The handler must restrict its requests, which have `isGuest`. */
+  readonly guestLogin?: string | undefined;
   /** The mutual TLS settings of an agent. */
   readonly tls?: PortTls;
   /** Receives the failures of mutual TLS. */
@@ -90,7 +92,7 @@ export function splitAddress(text: string): Address {
 async function handle(options: HttpServerOptions, request: IncomingMessage): Promise<HttpReply> {
   const method = request.method ?? "GET";
   const headers = request.headers as Record<string, string | undefined>;
-  const { login, port } = options;
+  const { login, guestLogin, port } = options;
   const asksLogin = login !== undefined && !monitoringPaths.includes(request.url ?? "")
     && (login.isAskedOnLoopback || !isLoopback(request.socket.remoteAddress));
   // A browser has no certificate of the cluster, and sends a login to no other name that resolves to this address.
@@ -98,7 +100,8 @@ async function handle(options: HttpServerOptions, request: IncomingMessage): Pro
   const rejection = rejectCrossSite(port, { method, headers }, { servesHost });
   if (rejection !== undefined) return rejection;
   if (lacksCertificate(request, options.tls)) return failure(403, needsCertificate);
-  if (asksLogin && !hasValidLogin(headers["authorization"], login)) {
+  const isGuest = guestLogin !== undefined && hasValidLogin(headers["authorization"], { text: guestLogin });
+  if (asksLogin && !isGuest && !hasValidLogin(headers["authorization"], login)) {
     const challenge = { "www-authenticate": 'Basic realm="Azimuth", charset="UTF-8"' };
     const message = `This ${port} asks for a name and a password: put NAME:PASSWORD@ before the host in its address` +
       `${port === "console" ? ", or set AZIMUTH_LOGIN" : ""}.`;
@@ -113,7 +116,7 @@ async function handle(options: HttpServerOptions, request: IncomingMessage): Pro
     return failure(400, "The body is not JSON.");
   }
   const path = (request.url ?? "/").split("?")[0] ?? "/";
-  return options.handler({ method, path, headers, body });
+  return options.handler({ method, path, headers, body, isGuest });
 }
 
 async function readBody(request: IncomingMessage): Promise<string | undefined> {

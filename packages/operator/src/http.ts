@@ -8,6 +8,8 @@ export interface HttpRequest {
   readonly path: string;
   readonly headers: Readonly<Record<string, string | undefined>>;
   readonly body: unknown;
+  /** Set if the request has the console's guest login. */
+  readonly isGuest?: boolean;
 }
 
 export interface HttpReply {

@@ -2,6 +2,7 @@
 // events is one entry, which opens.
 import { element } from "./dom.js";
 import { linkTo } from "./route.js";
+import { isGuest } from "./server.js";
 import { clockText } from "./words.js";
 
 /** @typedef {import("../src/event-log.ts").LoggedEvent} LoggedEvent */
@@ -13,7 +14,8 @@ const runGapMsMax = 3000;
 
 /** @param {readonly LoggedEvent[]} events */
 export function eventList(events) {
-  if (events.length === 0) return [element("li", { class: "quiet" }, "No events yet. Try killing a zone.")];
+  const none = `No events yet.${isGuest() ? "" : " Try killing a zone."}`;
+  if (events.length === 0) return [element("li", { class: "quiet" }, none)];
   const runs = runsOf(events);
   const items = runs.slice(0, shownMax).map(runItem);
   if (events.length <= shownMax) return items;
@@ -39,9 +41,10 @@ function runItem(/** @type {LoggedEvent[]} */ run) {
   const shown = run.findLast((event) => "table" in event && event.table !== null) ?? run.at(-1);
   const { id, at, kind, sentence, tone } = shown;
   const others = run.filter((event) => event !== shown);
+  const time = element("time", { datetime: new Date(at).toISOString() }, clockText(at));
   return element("li", { key: String(id), class: tone },
-    element("a", { href: linkTo("requests", "", periodOf(at)), title: "List the requests at that time" },
-      element("time", { datetime: new Date(at).toISOString() }, clockText(at))),
+    isGuest() ? time
+      : element("a", { href: linkTo("requests", "", periodOf(at)), title: "List the requests at that time" }, time),
     element("span", {}, `${sentence}.`),
     others.length === 0 ? null : element("details", {},
       element("summary", {}, `${others.length} more ${kind}${others.length === 1 ? "" : "s"}`),

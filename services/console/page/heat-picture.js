@@ -78,7 +78,9 @@ function rowShapes({ rows }, { left, rowHeight, y }) {
 /** Draws each split as a line through the parent, with an arrow where the child begins. */
 function splitShapes(/** @type {HeatMap} */ { splits, rows }, /** @type {ReturnType<typeof layoutOf>} */ { x, y }) {
   return splits.flatMap(({ at, child, childFrom, top: row, rows: height }) => {
-    const second = rows.findIndex(({ firstToken }, place) => place >= row && firstToken >= childFrom);
+    // A guest gets no boundaries within a key, so the child's own row comes first.
+    const own = rows.findIndex(({ partition }) => partition === child);
+    const second = own >= 0 ? own : rows.findIndex(({ firstToken }, place) => place >= row && firstToken >= childFrom);
     const border = y(second < row || second > row + height ? row + height : second);
     return [
       element("path", { key: `line ${child}`, class: "split", d: `M${x(at)} ${y(row)}V${y(row + height)}` }),

@@ -4,7 +4,7 @@ import { act } from "./actions.js";
 import { byId, element, patch } from "./dom.js";
 import { showDebriefs } from "./incident-debrief.js";
 import { currentRoute, linkTo } from "./route.js";
-import { showMessage } from "./server.js";
+import { isGuest, showMessage } from "./server.js";
 import { showSignals } from "./signals.js";
 import { clockText, durationText } from "./words.js";
 
@@ -98,8 +98,9 @@ function diagnosisParts({ causes, answers }, redraw) {
 function mitigationParts({ mitigations, actions }, redraw) {
   return [
     element("h3", {}, "Mitigate"),
-    element("p", { class: "quiet" }, "Afterwards, watch the clients for at least ten seconds."),
-    choiceForm("mitigate", mitigations, { label: "Action", button: "Apply", redraw }),
+    element("p", { class: "quiet" }, isGuest() ? "A guest cannot change the cluster. Tell its operator what to do."
+      : "Afterwards, watch the clients for at least ten seconds."),
+    isGuest() ? null : choiceForm("mitigate", mitigations, { label: "Action", button: "Apply", redraw }),
     element("ul", { id: "incident-actions", "aria-live": "polite" }, ...actions.map(({ at, text, ended, error }) =>
       element("li", {}, `${clockText(at)} ${text}: `, error ?? (ended === null ? "in progress" : "applied")))),
   ];

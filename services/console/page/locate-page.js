@@ -3,7 +3,7 @@
 import { byId, element, patch } from "./dom.js";
 import { keyPicture } from "./key-picture.js";
 import { currentRoute, linkTo } from "./route.js";
-import { post } from "./server.js";
+import { isGuest, post } from "./server.js";
 
 /** @typedef {import("./picture.js").Picture} Picture */
 
@@ -28,6 +28,7 @@ export async function drawLocate(picture) {
   const table = name || picture.tableNames[0];
   drawForm(picture, { table, join });
   if (table === undefined) {
+    if (isGuest()) return patch(byId("location"), element("p", {}, "There is no table yet."));
     return patch(byId("location"), element("p", {}, "There is no table yet. ",
       element("a", { href: "#tables" }, "Create one"), ", or ", element("a", { href: "#tour" }, "take the tour"), "."));
   }

@@ -14,7 +14,7 @@ import { drawPartitions } from "./partitions-page.js";
 import { pictureOf } from "./picture.js";
 import { drawRequests, openRequests } from "./requests-page.js";
 import { currentRoute } from "./route.js";
-import { get } from "./server.js";
+import { get, isGuest } from "./server.js";
 import { showSignals } from "./signals.js";
 import { openTable, showTables } from "./tables.js";
 import { drawTour, drawTourBanner, pollTour } from "./tour-page.js";
@@ -23,6 +23,8 @@ import { drawTour, drawTourBanner, pollTour } from "./tour-page.js";
 /** @typedef {import("./route.js").Route} Route */
 
 const refreshMs = 1000;
+/** The pages whose routes the guest login may use. @type {Route["page"][]} */
+const guestPages = ["overview", "signals", "partitions", "locate", "incident"];
 
 /**
  * The pages. `open` runs when the fragment changes, and `draw` after that and after each poll.
@@ -70,7 +72,7 @@ async function refresh() {
   }, staleMs);
   try {
     if (state.faultKinds.length === 0) state.faultKinds = (await get("fault-kinds")).kinds;
-    const [now] = await Promise.all([get("now"), pollTour()]);
+    const [now] = await Promise.all([get("now"), isGuest() || pollTour()]);
     state.picture = pictureOf(now, state.status);
     state.status = now.status;
     state.pollError = "";
@@ -100,14 +102,21 @@ function draw() {
   patch(byId("problems"), ...picture.problems.map((problem) => element("li", {}, problem)));
   drawTourBanner(picture);
   drawIncidentBanner(picture);
-  pages[currentRoute().page].draw(picture);
+  const { page } = currentRoute();
+  if (mayOpen(page)) pages[page].draw(picture);
+}
+
+function mayOpen(/** @type {Route["page"]} */ page) {
+  return !isGuest() || guestPages.includes(page);
 }
 
 /** Shows the page that the URL's fragment names. */
 function showPage() {
   const route = currentRoute();
+  const isOpen = mayOpen(route.page);
+  byId("closed-page").hidden = isOpen;
   for (const name of Object.keys(pages)) {
-    byId(`${name}-page`).hidden = name !== route.page;
+    byId(`${name}-page`).hidden = name !== route.page || !isOpen;
     byId(`to-${name}`).ariaCurrent = name === route.page ? "page" : null;
   }
   const isEntered = route.page !== state.page;
@@ -119,7 +128,7 @@ function showPage() {
   }
   state.page = route.page;
   document.title = `${byId(`to-${route.page}`).textContent} · Azimuth`;
-  pages[route.page].open?.(route, isEntered);
+  if (isOpen) pages[route.page].open?.(route, isEntered);
   draw();
 }
 

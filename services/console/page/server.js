@@ -7,9 +7,14 @@ export function showMessage(/** @type {string} */ message) {
   byId("message").hidden = message === "";
 }
 
+/** Returns whether the visitor has the guest login, for which the console marks the page. guest.css hides controls. */
+export function isGuest() {
+  return document.body.classList.contains("is-guest");
+}
+
 /** Sends a GET request. Throws an Error of one sentence if it does not succeed. @param {string} path */
 export async function get(path) {
-  return bodyOf(await fetch(`/api/${path}`));
+  return bodyOf(await fetch(urlOf(path)));
 }
 
 /**
@@ -19,7 +24,12 @@ export async function get(path) {
  */
 export async function post(path, body) {
   const headers = { "content-type": "application/json" };
-  return bodyOf(await fetch(`/api/${path}`, { method: "POST", headers, body: JSON.stringify(body) }));
+  return bodyOf(await fetch(urlOf(path), { method: "POST", headers, body: JSON.stringify(body) }));
+}
+
+/** A relative URL would inherit a login from the page's address, and `fetch` refuses a URL that has one. */
+function urlOf(/** @type {string} */ path) {
+  return `${location.origin}/api/${path}`;
 }
 
 /** @param {Response} reply */

@@ -4,6 +4,7 @@ import { act } from "./actions.js";
 import { byId, element, patch } from "./dom.js";
 import { faultForm } from "./faults.js";
 import { stateLabel } from "./icon.js";
+import { isGuest } from "./server.js";
 import { processState, zoneState } from "./topology.js";
 import { ageText, bytesText } from "./words.js";
 
@@ -79,7 +80,7 @@ function draw() {
     members.length === 0 || eligible === "any" || members.some(({ kind }) => eligible.some((one) => one === kind)));
   const chosen = kinds.some(({ name }) => name === state.kind) ? state.kind : kinds[0]?.name;
   // The console serves this page, so it could not be restarted from here. An incident has its own actions.
-  const isFixed = process?.kind === "console" || picture.isMystery;
+  const isFixed = process?.kind === "console" || picture.isMystery || isGuest();
   const close = () => byId("target").close();
   const choose = (/** @type {string} */ kind) => {
     state.kind = kind;

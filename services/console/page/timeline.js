@@ -2,6 +2,7 @@
 // the user selects by dragging, by clicking a bar or a fault, or with the arrow keys and Enter.
 import { byId, element, patch } from "./dom.js";
 import { historySince, keptMs } from "./history.js";
+import { isGuest } from "./server.js";
 import { laneHeight, layoutOf, periodAround, sumOf } from "./timeline-layout.js";
 import { timelineShapes } from "./timeline-picture.js";
 import { clockText, msText, plural } from "./words.js";
@@ -14,6 +15,7 @@ const spans = [10_000, 30_000, 60_000, 180_000, 600_000, 1_800_000, keptMs];
 const clickWidth = 5;
 const hint = "Drag over the chart, or click a spike or a fault, to list its requests.";
 const keysHint = "The arrow keys move, Shift extends, Enter lists the requests, and + and − zoom.";
+const guestHint = "Point at the chart, or use the arrow keys, to read its values.";
 const legend = {
   answered: "succeeded", retries: "retried", failed: "failed", median: "p50 latency", p99: "p99", slowest: "slowest",
 };
@@ -67,7 +69,7 @@ export class Timeline {
       element("div", { class: "timeline-head" }, element("h2", {}, "Application traffic"), ...this.#buttons()),
       element("svg", {
         class: "timeline", viewBox: `0 0 ${width} ${height}`, role: "application", tabindex: "0",
-        "aria-label": `Timeline. ${this.#describe(period)} ${keysHint}`,
+        "aria-label": `Timeline. ${this.#describe(period)} ${isGuest() ? guestHint : keysHint}`,
         onpointerdown: (event) => this.#press(event), onpointermove: (event) => this.#move(event),
         onpointerup: (event) => this.#release(event), onkeydown: (event) => this.#type(event),
         onpointercancel: () => this.#leave(), onpointerleave: () => this.#leave(), onblur: () => this.#leave(),
@@ -75,7 +77,7 @@ export class Timeline {
       element("p", { class: "legend", "aria-hidden": "true" },
         ...Object.entries(legend).map(([kind, text]) => element("span", { class: kind }, text))),
       element("p", { class: "timeline-reading quiet", role: "status" },
-        marked === undefined ? hint : this.#describe(marked)));
+        marked !== undefined ? this.#describe(marked) : isGuest() ? guestHint : hint));
   }
 
   /** Returns the period that the console has data for. */
@@ -181,7 +183,7 @@ export class Timeline {
   #finish() {
     const period = this.#marked();
     this.#leave();
-    this.#report(period);
+    if (!isGuest()) this.#report(period);
   }
 
   #leave() {

@@ -6,12 +6,13 @@
 //   --balancer http://balancer:8000  the endpoint of all routers, which the console uses and checks
 //   --history /data/history          a folder in which the timeline and the reports outlive the process
 //   --http-names db-console.default.svc,…   the host names with dots that it serves, and that its certificate has
+//   --guest-login guest:PASSWORD     a second login, which can only watch and answer an incident
 //   --region-endpoints us-east-1=http://127.0.0.1:8001,…   with several regions: each one's own endpoint
 //   --further-members us-west-2/node-1=us-west-2/az-1=…    and the nodes of those after the first
 // Nothing is opened here, so code that writes such a command line can check it with this parser.
 import { FlagError, maybeNumber, parseFlags, parseListen } from "@azimuth/foundation/flags.ts";
 import type { LogLevel } from "@azimuth/foundation/logging/winston-logger.ts";
-import { loginFlags, loginIn, type LoginOptions } from "@azimuth/foundation/tls/real-login.ts";
+import { guestLoginIn, loginFlags, loginIn, type LoginOptions } from "@azimuth/foundation/tls/real-login.ts";
 import {
   type CertificateFiles, certificateFlags, certificateIn, type PortTls, portTlsFlags, portTlsIn,
 } from "@azimuth/foundation/tls/tls-flags.ts";
@@ -32,6 +33,7 @@ export interface ConsoleArguments {
   readonly history: string | undefined;
   readonly httpNames: readonly string[];
   readonly login: LoginOptions;
+  readonly guestLogin: string | undefined;
   readonly tls: PortTls;
   readonly certificate: CertificateFiles | undefined;
 }
@@ -49,6 +51,7 @@ export const consoleFlags = {
   "region-endpoints": { kind: "text" },
   "further-members": { kind: "text" },
   "log-level": { kind: "text" },
+  "guest-login": { kind: "text" },
   ...loginFlags, ...portTlsFlags, ...certificateFlags,
   plan: { kind: "text", default: "" },
 } as const;
@@ -67,12 +70,14 @@ export function parseConsoleArguments(
     cluster, nodes: parseMembers(members), routers: parseMembers(routers), agents,
     ...(regions.length > 0 && { regions, furtherNodes: parseMembers(flags["further-members"]) }),
   };
+  const login = loginIn(flags);
   return {
     listen, sources, plan: plan === "" ? undefined : plan,
     endpointPort: maybeNumber("endpoint-port", flags["endpoint-port"], 1, 65_535),
     balancer: originIn(flags.balancer), history: flags.history === "" ? undefined : flags.history,
     httpNames: namesIn(flags["http-names"]), logLevel: logLevelIn(flags["log-level"]),
-    login: loginIn(flags), tls: portTlsIn(flags), certificate: certificateIn(flags),
+    login, guestLogin: guestLoginIn(flags["guest-login"], login),
+    tls: portTlsIn(flags), certificate: certificateIn(flags),
   };
 }
 

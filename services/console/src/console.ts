@@ -30,7 +30,7 @@
 //   GET  /api/tour     a TourView;  POST /api/tour/step { step, isConfirmed? }, /api/tour/end
 // incident/incident-routes.ts has the routes of mystery incidents.
 // control/control-api.ts has the routes for test suites, and docs/reference/control-api.yaml describes the public ones.
-// Concurrent status requests share one poll of the processes.
+// A new route needs an entry in sharing/guest-routes.ts. Concurrent status requests share one poll of the processes.
 import { collectArrivals, collectBacklogs } from "@azimuth/drills/run/regions/collect-replication.ts";
 import { createAwakeClock } from "@azimuth/foundation/awake-clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
@@ -38,7 +38,7 @@ import { collectCapacity } from "@azimuth/operator/capacity-report.ts";
 import { capacityMessages } from "@azimuth/operator/capacity-messages.ts";
 import { collectHeat } from "@azimuth/operator/heat/collect-heat.ts";
 import { collectRequests, keepRequests, type RecordSources } from "@azimuth/operator/collect-requests.ts";
-import { failure, type FetchJson, type HttpHandler, type HttpReply } from "@azimuth/operator/http.ts";
+import { failure, type FetchJson, type HttpReply, type HttpRequest } from "@azimuth/operator/http.ts";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import { heatMap, heatMinutes } from "@azimuth/operator/heat/heat-map.ts";
 import { locateKey } from "@azimuth/operator/locate/locate-key.ts";
@@ -61,11 +61,13 @@ import { keepTimeline } from "./history/keep-timeline.ts";
 import { HostWatch } from "./host-watch.ts";
 import { FaultMask } from "./incident/fault-mask.ts";
 import { IncidentManager } from "./incident/incident-manager.ts";
-import { debriefReply, incidentReads, withIncidentActions } from "./incident/incident-routes.ts";
+import { incidentReads, withIncidentActions } from "./incident/incident-routes.ts";
 import { recentAttempts } from "./incident/incident-view.ts";
 import { createLabRoute, type LabFiles } from "./lab-route.ts";
 import { EndpointWatch } from "./outside/endpoint-watch.ts";
 import { sendRequest, ServiceAccess } from "./service-access.ts";
+import { withReachableEndpoints } from "./sharing/reachable-endpoints.ts";
+import { serveRoutes, type ConsoleHandler, type Route } from "./sharing/route-table.ts";
 import { SignalWatch } from "./signals/signal-watch.ts";
 import { Tour } from "./tour/tour.ts";
 
@@ -91,13 +93,13 @@ export interface ConsoleConfig extends Sources {
   readonly endpointPort?: number | undefined;
   /** The URL of the load balancer through which clients reach the routers, if there is one. */
   readonly balancer?: string | undefined;
+  /** Whether the routers listen on every address of the console's machine, for other machines. */
+  readonly isShared?: boolean;
 }
 
 /** The row limit of the heat map. More rows cannot be told apart on a screen. */
 const heatRowsMax = 64;
 const awakeTickMs = 1_000;
-const experimentReports = "/api/experiments/report/";
-const debriefs = "/api/incident/debriefs/";
 
 const contentTypes: Readonly<Record<string, string>> = {
   html: "text/html; charset=utf-8",
@@ -111,9 +113,6 @@ export const pageHeaders = {
   "content-security-policy": "default-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
   "referrer-policy": "no-referrer",
 };
-
-/** The console's handler, with the routes that it serves besides the files of the pages, such as "GET /api/status". */
-export type ConsoleHandler = HttpHandler & { readonly routes: readonly string[] };
 
 export function createConsole(given: ConsoleDeps, config: ConsoleConfig): ConsoleHandler {
   const hosts = new HostWatch(given, config);
@@ -190,16 +189,20 @@ function serveCluster(deps: ConsoleDeps, config: ConsoleConfig, hosts: HostWatch
     "/api/tour/end": () => tour.end(),
     ...drillActions(drills), ...experimentActions(experiments),
   });
-  const getRoutes: Readonly<Record<string, () => HttpReply | Promise<HttpReply>>> = {
+  const statusFor = ({ headers }: HttpRequest, found: ClusterStatus): ClusterStatus =>
+    (config.isShared === true ? withReachableEndpoints(found, headers["host"]) : found);
+  const getRoutes: Readonly<Record<string, Route>> = {
     ...control.get, ...incidentReads(incidents),
-    "/api/now": async () => {
+    "/api/now": async (request) => {
       signals.wake();
-      return { status: 200, body: { ...await watch.now(), incident: incidents.view } };
+      const now = await watch.now();
+      return { status: 200, body: { ...now, status: statusFor(request, now.status), incident: incidents.view } };
     },
     "/api/signals": () => ({ status: 200, body: signals.view() }),
     "/api/history": async () => ({ status: 200, body: await watch.history() }),
     "/api/outside-faults": async () => ({ status: 200, body: await deps.listOutsideFaults?.() }),
-    "/api/status": async () => ({ status: 200, body: { ...await watch.status(), ...watch.service.status() } }),
+    "/api/status": async (request) =>
+      ({ status: 200, body: { ...statusFor(request, await watch.status()), ...watch.service.status() } }),
     "/api/service": () => ({ status: 200, body: watch.service.status() }),
     "/api/capacity": async () => {
       const report = await collectCapacity(deps.fetchJson, config);
@@ -212,27 +215,29 @@ function serveCluster(deps: ConsoleDeps, config: ConsoleConfig, hosts: HostWatch
     "/metrics": async () => metricsReply(await deps.metrics() + signals.expose()),
     "/metrics/all": async () => metricsReply(await collectMetrics(deps.fetchJson, config) + signals.expose()),
   };
+  return serveRoutes({ ...namedRoutes(getRoutes, actions), ...pageRoutes(deps) });
+}
 
+function namedRoutes(reads: Readonly<Record<string, Route>>, actions: Actions): Readonly<Record<string, Route>> {
+  return Object.fromEntries([
+    ...Object.entries(reads).map(([path, serve]): [string, Route] => [`GET ${path}`, serve]),
+    ...Object.entries(actions).map(([path, serve]): [string, Route] => [`POST ${path}`, ({ body }) => serve(body)]),
+  ]);
+}
+
+function pageRoutes(deps: ConsoleDeps): Readonly<Record<string, Route>> {
   const lab = deps.labFiles && createLabRoute(deps.labFiles, contentTypes);
-
-  const handler: HttpHandler = async (request) => {
-    const { method, path, body } = request;
-    if (method === "POST" && path.startsWith("/api/")) {
-      return ownOf(actions, path)?.(body) ?? failure(404, `There is no action ${path.slice("/api/".length)}.`);
-    }
-    if (method !== "GET" && method !== "HEAD") return failure(405, `${method} is not served here.`);
-    if (path.startsWith("/api/drills/report/")) return drills.report(path.slice("/api/drills/report/".length));
-    if (path.startsWith(experimentReports)) return experiments.report(path.slice(experimentReports.length));
-    if (path.startsWith(debriefs)) return debriefReply(incidents, path.slice(debriefs.length));
-    if (lab !== undefined && /^\/lab(\/|$)/.test(path)) return lab.serve(request);
-    // Visitors reach the lab from the console's page, so build it now. Scripts and health checks do not ask for HTML.
-    if (path === "/" && request.headers["accept"]?.includes("text/html") === true) lab?.prepare();
-    return ownOf(getRoutes, path)?.() ?? pageReply(deps, path === "/" ? "index.html" : path.slice(1));
+  const serveLab: Route = (request) => lab?.serve(request) ?? failure(404, "There is no such page.");
+  return {
+    "GET /": (request) => {
+      // Visitors reach the lab from the console's page, so build it now. Scripts and health checks do not ask for HTML.
+      if (request.headers["accept"]?.includes("text/html") === true) lab?.prepare();
+      return pageReply(deps, "index.html", request);
+    },
+    "GET /*": (request, name) => pageReply(deps, name, request),
+    "GET /lab": serveLab,
+    "GET /lab/*": serveLab,
   };
-  const routes = [
-    ...Object.keys(getRoutes).map((path) => `GET ${path}`), ...Object.keys(actions).map((path) => `POST ${path}`),
-  ];
-  return Object.assign(handler, { routes });
 }
 
 /** Creates the watches, and starts them if the console polls in the background. */
@@ -251,13 +256,15 @@ function watchCluster(
   return watch;
 }
 
-function runReads(drills: DrillManager, experiments: ExperimentManager) {
+function runReads(drills: DrillManager, experiments: ExperimentManager): Readonly<Record<string, Route>> {
   return {
     "/api/drills": () => drills.list(),
     "/api/drills/report": () => drills.report(),
+    "/api/drills/report/*": (_, id) => drills.report(id),
     "/api/drills/runs": () => ({ status: 200, body: { runs: drills.archive.drills } }),
     "/api/experiments": () => experiments.list(),
     "/api/experiments/state": () => experiments.view(),
+    "/api/experiments/report/*": (_, file) => experiments.report(file),
   };
 }
 
@@ -321,13 +328,11 @@ function metricsReply(body: string): HttpReply {
   return { status: 200, body, contentType: "text/plain; version=0.0.4; charset=utf-8" };
 }
 
-function ownOf<Value>(record: Readonly<Record<string, Value>>, name: string): Value | undefined {
-  return Object.hasOwn(record, name) ? record[name] : undefined;
-}
-
-function pageReply(deps: ConsoleDeps, name: string): HttpReply {
+function pageReply(deps: ConsoleDeps, name: string, { isGuest }: HttpRequest): HttpReply {
   const file = /^[a-z0-9-]+\.[a-z]+$/.test(name) ? deps.pageFile(name) : undefined;
   const contentType = contentTypes[name.slice(name.lastIndexOf(".") + 1)];
   if (file === undefined || contentType === undefined) return failure(404, "There is no such page.");
-  return { status: 200, body: file, contentType };
+  if (isGuest !== true || name !== "index.html") return { status: 200, body: file, contentType };
+  const marked = new TextDecoder().decode(file).replace("<body>", '<body class="is-guest">');
+  return { status: 200, body: marked, contentType };
 }

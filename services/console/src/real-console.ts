@@ -9,7 +9,7 @@ import type { Logger } from "@azimuth/foundation/logger.ts";
 import { isLoopback } from "@azimuth/foundation/operators-port.ts";
 import { createRealRandom } from "@azimuth/foundation/real-random.ts";
 import { checkTlsFolder, publicCertificates } from "@azimuth/foundation/tls/real-certificates.ts";
-import { type Login, makeLogin } from "@azimuth/foundation/tls/real-login.ts";
+import { type Login, makeGuestLogin, makeLogin } from "@azimuth/foundation/tls/real-login.ts";
 import { declaredTablesFile } from "@azimuth/harness/tables/create-tables.ts";
 import type { TableSetup } from "@azimuth/harness/tables/table-setup.ts";
 import { createLazyMetrics } from "@azimuth/operator/hosting/agent-metrics.ts";
@@ -54,8 +54,10 @@ async function start(host: ConsoleHost): Promise<void> {
   const { listen, sources, plan, tls, certificate, endpointPort, httpNames } = flags;
   checkTlsFolder(tls.folder);
   const nodes = plan === undefined ? () => sources.nodes : followPlan(planFile(plan), sources.nodes);
+  // Without a login, the ports are for one machine or a private network, as those of a container for tests are.
+  const isShared = plan !== undefined && !isLoopback(splitAddress(listen).host) && !flags.login.isWaived;
   const config: ConsoleConfig = {
-    ...sources, timeoutMs: statusTimeoutMs, actionTimeoutMs, endpointPort, balancer: flags.balancer,
+    ...sources, timeoutMs: statusTimeoutMs, actionTimeoutMs, endpointPort, balancer: flags.balancer, isShared,
     get nodes() {
       return nodes();
     },
@@ -84,6 +86,7 @@ async function start(host: ConsoleHost): Promise<void> {
     port: "console",
     names: httpNames,
     login: chooseLogin(flags, log),
+    guestLogin: flags.guestLogin ?? (isShared && tls.folder !== undefined ? makeGuestLogin(tls.folder) : undefined),
     certificates: publicCertificates({ certificate, folder: tls.folder, hosts }, log),
     headers: pageHeaders,
     failed: (error) => log.error("a request failed", { error: String(error) }),

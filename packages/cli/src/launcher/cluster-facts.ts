@@ -2,6 +2,7 @@
 import { makeLogin } from "@azimuth/foundation/tls/real-login.ts";
 import type { StartedCluster } from "@azimuth/local-cluster/local-cluster.ts";
 import { tlsFolder } from "@azimuth/local-cluster/local-files.ts";
+import { generatedGuestLogin } from "../cluster/shared-addresses.ts";
 import type { Environment } from "../context.ts";
 import type { ClusterFacts } from "../library/keeper.ts";
 
@@ -16,6 +17,7 @@ export function clusterFacts(
   const isGenerated = !isWaived && (cluster.tls?.isStrict === true || cluster.shared === true);
   const login = environment["AZIMUTH_LOGIN"] || (isGenerated ? makeLogin(tlsFolder(directory)) : undefined);
   const { endpoint, console: controlUrl, region, regions } = cluster;
-  const optional = { ...(regions && { regions }), ...(warnings && { warnings }) };
+  const guestLogin = generatedGuestLogin(cluster, directory);
+  const optional = { ...(regions && { regions }), ...(warnings && { warnings }), ...(guestLogin && { guestLogin }) };
   return { endpoint, controlUrl, region, credentials, directory, login, ...optional };
 }

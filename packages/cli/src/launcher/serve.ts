@@ -42,13 +42,14 @@ function announce(
   { print, warn, environment }: CommandContext, cluster: LaunchedCluster, launch: LaunchRequest,
   changes: Environment | undefined,
 ): void {
-  const { endpoint, controlUrl, region, regions, credentials, login, warnings } = cluster;
+  const { endpoint, controlUrl, region, regions, credentials, login, guestLogin, warnings } = cluster;
   if (launch.options.auth === false) {
     warn("AUTHENTICATION IS OFF: any credentials work, and anyone who reaches the port has full access.");
   }
   if (login !== undefined && login !== environment["AZIMUTH_LOGIN"]) {
     warn(`The console and the control API ask for the login ${login}; AZIMUTH_LOGIN sets another.`);
   }
+  if (guestLogin !== undefined) warn(`The guest login ${guestLogin} can only watch; AZIMUTH_GUEST_LOGIN sets another.`);
   const variables = changes && Object.entries(changes).map(([name, value]) => [name, value ?? null]);
   const guarded = variables && { environment: Object.fromEntries(variables) };
   const ready = { endpoint, controlUrl, region, regions, credentials, pid: process.pid, warnings, ...guarded };

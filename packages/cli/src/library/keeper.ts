@@ -23,6 +23,8 @@ export interface ClusterFacts extends ControlAddress {
   readonly directory: string;
   /** Each region with its own endpoint, if there are several. */
   readonly regions?: readonly { readonly name: string; readonly endpoint: string }[] | undefined;
+  /** The guest login of a shared cluster's console, if it was generated. */
+  readonly guestLogin?: string | undefined;
   /** The warnings about the files of --tables, if there are any. */
   readonly warnings?: readonly string[] | undefined;
 }

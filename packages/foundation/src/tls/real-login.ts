@@ -20,8 +20,23 @@ export interface Login {
 }
 
 export function loginIn({ login, "no-login": isWaived }: FlagValues<typeof loginFlags>): LoginOptions {
-  if (login !== "" && !/^[^:]+:./.test(login)) throw new FlagError("--login is of the form NAME:PASSWORD");
-  return { given: login || undefined, isWaived };
+  return { given: checkedLogin("login", login), isWaived };
+}
+
+/** Returns the value of a console's --guest-login, if it has one. */
+export function guestLoginIn(text: string, { given, isWaived }: LoginOptions): string | undefined {
+  const guestLogin = checkedLogin("guest-login", text);
+  if (guestLogin === undefined) return undefined;
+  if (guestLogin === given) throw new FlagError("--guest-login must differ from --login");
+  if (isWaived && given === undefined) {
+    throw new FlagError("--guest-login needs --login, because --no-login gives every caller full access");
+  }
+  return guestLogin;
+}
+
+function checkedLogin(flag: string, text: string): string | undefined {
+  if (text !== "" && !/^[^:]+:./.test(text)) throw new FlagError(`--${flag} is of the form NAME:PASSWORD`);
+  return text || undefined;
 }
 
 /** Generates a login. With a certificate folder it is the same at every start, until the folder's key changes. */
@@ -30,8 +45,13 @@ export function makeLogin(folder: string | undefined): string {
   return `azimuth:${secret.toString("hex", 0, 16)}`;
 }
 
+/** Generates the guest login of a shared cluster in the same way. It is shorter, because a class types it. */
+export function makeGuestLogin(folder: string): string {
+  return `guest:${folderSecret(folder, "guest login").toString("hex", 0, 8)}`;
+}
+
 /** Checks an Authorization header. It compares hashes, so that timing reveals neither the password nor its length. */
-export function hasValidLogin(authorization: string | undefined, { text }: Login): boolean {
+export function hasValidLogin(authorization: string | undefined, { text }: Pick<Login, "text">): boolean {
   const given = Buffer.from(/^Basic +(\S+)$/i.exec(authorization ?? "")?.[1] ?? "", "base64");
   return timingSafeEqual(createHash("sha256").update(given).digest(), createHash("sha256").update(text).digest());
 }

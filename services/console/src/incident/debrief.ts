@@ -32,7 +32,7 @@ interface Entry {
   readonly text: string;
 }
 
-const checkTexts = {
+export const checkTexts = {
   passed: "The drill's check passed.", failed: "The drill's check failed.", none: "The drill's check has no verdict.",
 } as const;
 

@@ -17,7 +17,7 @@ export function nextHint(record: IncidentRecord, own: readonly string[]): string
 }
 
 function placeHint({ places }: IncidentRecord, { where }: HiddenFault): string {
-  if (where.length === 0) return "Open a throttled request on the Requests page, and read which limit it met.";
+  if (where.length === 0) return "Read in the chart of throttled requests which limit they meet.";
   const zones = where.map((place) => places.find(({ name }) => name === place)?.zone ?? place);
   return `Look at ${listText([...new Set(zones)].toSorted())}.`;
 }

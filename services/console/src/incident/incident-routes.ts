@@ -4,12 +4,13 @@
 //   POST /api/incident { name?, document?, seed? }  starts one;  POST /api/incident/end  responds when it is healed
 //   POST /api/incident/declare, /api/incident/hint
 //   POST /api/incident/answer, /api/incident/withdraw, /api/incident/mitigate  { name, where: [place] } of a Choice
-import { failure, type HttpReply } from "@azimuth/operator/http.ts";
+import { failure, type HttpReply, type HttpRequest } from "@azimuth/operator/http.ts";
 import { stringAt } from "@azimuth/operator/json-fields.ts";
 import { nodeActionIn, type NodeActionBody } from "@azimuth/operator/node-actions.ts";
 import { catchingErrors } from "../control/control-api.ts";
 import { ControlError } from "../control/control-error.ts";
 import { readMembers } from "../control/read-members.ts";
+import { withoutKeys } from "../sharing/without-keys.ts";
 import type { CauseName } from "./causes.ts";
 import { debriefsMax } from "./debrief-archive.ts";
 import { debriefMarkdown, diagnosisText } from "./debrief.ts";
@@ -29,7 +30,7 @@ const limits = { answers: 4, reports: 100, mitigations: 100 } as const;
 const refusedPaths = ["drills", "tour/step", "faults", "kill", "stop", "pause", "cut", "reset", "snapshots/restore"]
   .map((name) => `/api/${name}`);
 
-export function incidentReads(incidents: IncidentManager): Readonly<Record<string, () => HttpReply>> {
+export function incidentReads(incidents: IncidentManager) {
   return {
     "/api/incident": () => ({ status: 200, body: incidents.view }),
     "/api/incident/debrief": () => {
@@ -38,14 +39,16 @@ export function incidentReads(incidents: IncidentManager): Readonly<Record<strin
       return markdownReply(view);
     },
     "/api/incident/debriefs": () => ({ status: 200, body: { debriefs: incidents.debriefs } }),
+    "/api/incident/debriefs/*": (request: HttpRequest, file: string) => debriefReply(incidents, file, request),
   };
 }
 
 /** Serves one debrief. `file` is the id of its incident, with ".md" for Markdown. */
-export function debriefReply(incidents: IncidentManager, file: string): HttpReply {
+function debriefReply(incidents: IncidentManager, file: string, { isGuest }: HttpRequest): HttpReply {
   const view = incidents.viewOf(file.replace(/\.md$/, ""));
   if (!("debrief" in view)) return failure(404, `There is no such debrief; the console keeps the last ${debriefsMax}.`);
-  return file.endsWith(".md") ? markdownReply(view) : { status: 200, body: view };
+  if (!file.endsWith(".md")) return { status: 200, body: view };
+  return markdownReply(isGuest === true ? withoutKeys(view) : view);
 }
 
 function markdownReply({ debrief }: EndedView): HttpReply {

@@ -45,7 +45,9 @@ function transactionOutcomes(): (command: WriteCommand) => Outcome {
  * Sends a request to a router whose stale map has table 1 as "users", and tables 3 and 4 as "others" and the ledger. A
  * lookup of "users" finds the table `now`, if any.
  */
-function askWithOldMap(now: TableDefinition | undefined, operation = "PutItem", document: object | string = put, { shedsRetries = false } = {}) {
+function askWithOldMap(
+  now: TableDefinition | undefined, operation = "PutItem", document: object | string = put, { shedsRetries = false } = {},
+) {
   let known: TableDefinition | undefined = tableOf(1);
   const written: Written[] = [];
   const deadlines: number[] = [];

@@ -108,6 +108,12 @@ test("a split's key, a drill's command and results, and a process's error output
   });
 });
 
+test("the filter finishes on a long error message that repeats the start of a sentence", () => {
+  const error = `There is no zone ${"`".repeat(2_000_000)}`;
+  assert.equal(withoutKeys(error), error);
+  assert.equal(withoutKeys(`${"exited unexpectedly (".repeat(200_000)}) canary`).slice(-3), " ()");
+});
+
 test("a guest's download of a debrief has the outcome of the check, without its findings", () => {
   const debrief = {
     name: "a", description: "", seed: 1, grade: "correct", notes: [], faults: [], times: [],

@@ -38,12 +38,15 @@ export function withoutKeys<Value>(value: Value): Value {
     : copy) as Value;
 }
 
-/** Shortens the sentences that quote a fault's keys, a split's key, a drill's command or a process's error output. */
+/**
+ * Shortens the sentences that quote a fault's keys, a split's key, a drill's command or a process's error output.
+ * An error message can repeat a guest's input, so each pattern must take linear time.
+ */
 function filterText(text: string): string {
   return withoutSelectedKeys(text)
     .replace(/(its second half is partition \d+), from .*/s, "$1")
-    .replace(/`.*` is applied/s, "a command is applied")
-    .replace(/(exited unexpectedly \(.*?\)): .*/s, "$1");
+    .replace(/^([^`]*)`.*` is applied/s, "$1a command is applied")
+    .replace(/(exited unexpectedly \([^)]*\)?).*/s, "$1");
 }
 
 function hashOf(boundary: string): string {

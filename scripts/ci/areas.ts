@@ -42,7 +42,8 @@ export const areas: Readonly<Record<AreaName, Area>> = {
   console: {
     sources: ["services/console/", "drills/mystery/"],
     tests: [
-      "test/console/", ...inside("test/cluster", "control-api.", "regions-console.", "test-helpers."),
+      "test/console/", "test/access/guest.",
+      ...inside("test/cluster", "control-api.", "regions-console.", "test-helpers."),
       ...inside("test/compose", "check-console.", "check-walk-throughs.", "walk-throughs/"), "deploy/test/prometheus.",
     ],
     affects: ["commands", "drills", "lab", "clients"],

@@ -122,7 +122,7 @@ test("compose.shared.yml gives every node a root key and the console both logins
     assert.partialDeepStrictEqual(read, {
       node: { config: { rootKey: { accessKeyId: "ada" } } }, router: { endpoint: "http://192.0.2.7:8000" },
       balancer: { published: { Console: "http://192.0.2.7:8080" } },
-      console: { login: { given: "ada:secret", isWaived: false }, guestLogin: "guest:class" },
+      console: { login: { given: "ada:secret", isWaived: false }, guestLogin: "guest:class", httpNames: ["192.0.2.7"] },
     }[name.split("-")[0]!], name);
   }
 });

@@ -4,7 +4,7 @@ import { accessSync, constants, existsSync, readdirSync, rmSync, writeFileSync }
 import { dirname, join, resolve } from "node:path";
 import { parseCommandLine } from "@azimuth/cli/command-line.ts";
 import { root } from "@azimuth/local-cluster/installation.ts";
-import { readLocalCluster } from "@azimuth/local-cluster/local-files.ts";
+import { readLastPlan } from "@azimuth/local-cluster/local-files.ts";
 import { resolvePaths } from "@azimuth/local-cluster/resolve-paths.ts";
 import { startSingleProcess } from "@azimuth/local-cluster/single-process/start-single-process.ts";
 import { parseLocalArguments, usage, type LocalOptions } from "./arguments.ts";
@@ -51,7 +51,7 @@ function chooseDirectory({ inMemory, dbPath = "." }: LocalOptions, folder: strin
   if (inMemory) {
     if (!isWritable(defaultDirectory)) return undefined;
     // The user may have mounted files of their own there.
-    const isFree = namesIn(defaultDirectory).length === 0 || readLocalCluster(defaultDirectory)?.inMemory === true;
+    const isFree = namesIn(defaultDirectory).length === 0 || readLastPlan(defaultDirectory)?.inMemory === true;
     return isFree ? defaultDirectory : undefined;
   }
   const parent = resolve(folder, dbPath);

@@ -743,7 +743,7 @@ class NodeProcess implements StorageNode {
     this.#opened?.scrubber.stop();
     this.#connection.stop();
     this.#opened?.control.current()?.close();
-    const close = (): void => this.#transport.close(() => this.#storedMap.whenIdle(done));
+    const close = (): void => this.#transport.close(() => this.#storedMap.close(done));
     if (this.#opened === undefined) close();
     else this.#opened.host.stop(close);
   }

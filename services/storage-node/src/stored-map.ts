@@ -82,6 +82,18 @@ export class StoredMap {
     this.#noteDurable(write);
   }
 
+  /** Calls `done` when the map is stored whole, for a stop: an earlier version does not read the changes. */
+  close(done: () => void): void {
+    this.whenIdle(() => {
+      if (this.#durableRevision > this.#wholeRevision) {
+        this.#deltas = [];
+        this.#durableRevision = this.#wholeRevision;
+        this.saveSoon();
+      }
+      this.whenIdle(done);
+    });
+  }
+
   /** Calls `done` when no write is in flight. */
   whenIdle(done: () => void): void {
     if (this.#isWriting) this.#waiting.push(done);

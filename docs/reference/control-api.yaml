@@ -836,6 +836,7 @@ components:
         deletedTables:
           type: integer
           description: The deleted tables that keep partitions for their streams; `partitions` omits those.
+        deletedGroups: { type: array, items: { type: integer }, description: The numbers of the omitted partitions. }
         problems: { $ref: "#/components/schemas/Strings" }
         service:
           type: object

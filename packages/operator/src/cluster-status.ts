@@ -178,10 +178,12 @@ export interface ClusterStatus {
   readonly tables: readonly string[];
   readonly partitions: readonly PartitionView[];
   /**
-   * The number of deleted tables, in all regions, that keep partitions for their streams; absent if there are none. No
-   * list or count of partitions includes them.
+   * The number of deleted tables, in all regions, that keep partitions for their streams; absent if there are none.
+   * `partitions` and the counts in `nodes` omit those partitions, but `problems` covers them.
    */
   readonly deletedTables?: number;
+  /** The numbers of the first region's omitted partitions. */
+  readonly deletedGroups?: readonly number[];
   /** The replicas that the running nodes have found damaged; absent if there are none. */
   readonly damage?: readonly DamageView[];
   /** The groups that have lost a majority of their replicas permanently; absent if there are none. */
@@ -211,7 +213,8 @@ export interface ServiceView {
 }
 
 /** The status of one region's processes and data. */
-export type RegionDetails = Pick<ClusterStatus, "zones" | "nodes" | "routers" | "tables" | "partitions">;
+export type RegionDetails =
+  Pick<ClusterStatus, "zones" | "nodes" | "routers" | "tables" | "partitions" | "deletedGroups">;
 
 export interface RegionView extends RegionDetails {
   readonly name: string;

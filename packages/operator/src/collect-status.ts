@@ -61,14 +61,14 @@ export async function collectStatus(
   ]);
   const regionOf = async (region: string | undefined) => {
     const members = membersIn(listed, region);
-    const whole = nodeResponses.filter(({ member }) => members.nodes.includes(member));
-    const { nodes: shown, deletedTables } = withoutDeletedTables(whole);
-    const nodes = sources.listsDeletedTables === true ? whole : shown;
+    const nodes = nodeResponses.filter(({ member }) => members.nodes.includes(member));
     const routers = routerResponses.filter(({ member }) => members.routers.includes(member));
-    const { brokenLinks, ...details } = regionDetails({ nodes, routers }, agents, at, absences);
+    const { brokenLinks, ...whole } = regionDetails({ nodes, routers }, agents, at, absences);
     const asking = { fetchJson, timeoutMs: sources.timeoutMs, region };
-    const { partitions, ...integrity } = await assessDamage(asking, { nodes: whole, routers }, details.partitions);
-    return { details: { ...details, partitions }, routers, brokenLinks, deletedTables, ...integrity };
+    const { partitions, ...integrity } = await assessDamage(asking, { nodes, routers }, whole.partitions);
+    const { shown, deletedTables } = withoutDeletedTables({ ...whole, partitions }, nodes);
+    const details: RegionDetails = sources.listsDeletedTables === true ? { ...whole, partitions } : shown;
+    return { details, whole, routers, brokenLinks, deletedTables, ...integrity };
   };
   const assessed = await Promise.all((sources.regions ?? [undefined]).map((region) => regionOf(region?.name)));
   const regions = sources.regions && await Promise.all(sources.regions.map(async (region, position) => {
@@ -89,7 +89,7 @@ export async function collectStatus(
     cluster: sources.cluster,
     endpoint: gateway ?? routers.find(({ endpoint }) => endpoint !== null)?.endpoint ?? null,
     zones: first.zones, nodes: first.nodes, routers, others, tables: first.tables, partitions: first.partitions,
-    ...(deletedTables > 0 && { deletedTables }),
+    ...(deletedTables > 0 && { deletedTables }), ...(first.deletedGroups && { deletedGroups: first.deletedGroups }),
     ...(damage.length > 0 && { damage }),
     ...(lost.length > 0 && { lost }),
     ...(brokenLinks.length > 0 && { brokenLinks }),
@@ -97,7 +97,7 @@ export async function collectStatus(
       ...agents.problems, ...nodeResponses.flatMap(diskWarning), ...assessed.flatMap((one) => one.problems),
       ...grayFailureProblems(nodeResponses.map(({ member, body }) => ({ name: member.name, body }))),
       ...routerResponses.flatMap(({ member, body }) => slowZoneProblems(member.name, body)),
-      ...assessed.flatMap(({ details }) => [...missingCopyProblems(details), ...missingMemberProblems(details)]),
+      ...assessed.flatMap(({ whole }) => [...missingCopyProblems(whole), ...missingMemberProblems(whole)]),
     ],
     ...(regions && regionViews(regions)),
   };
@@ -121,8 +121,7 @@ function regionDetails(
   const unseen = processes.filter((node) => respondsOnlyToRouters(node, routers)).map(({ name }) => name);
   const down = processes.filter(({ name, state }) => state !== "running" && !unseen.includes(name));
   const reported = partitionViews(responses.nodes, cuts, unseen);
-  const unreported = unreportedPartitions(responses.routers.map(({ body }) => body), reported, down)
-    .filter(({ table }) => !isDeletedTableName(table));
+  const unreported = unreportedPartitions(responses.routers.map(({ body }) => body), reported, down);
   const partitions = [...reported, ...unreported].toSorted(byTableAndRange);
   const nodes = responses.nodes.map((response, position) => ({
     ...nodeView(response, processes[position]!, partitions),

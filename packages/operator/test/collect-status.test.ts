@@ -333,3 +333,13 @@ test("a deleted table is only counted, although a node still knows it by its nam
   const disputed = { ...node(1, deleted("follower")), scrub: { disputed: [{ group: 7, sides: [["node-1"], ["node-2"]] }] } };
   assert.equal((await collectStatus(answering({ ...replies, "http://n1:1/status": disputed }), sources, 1)).partitions.length, 1);
 });
+
+test("a missing copy of a deleted table's partition is a problem, and the status has its number for a scrub", async () => {
+  const deleted = (role: string) => ({ ...group(role, 4, 20), table: "$deleted-1" });
+  const { partitions, deletedGroups, problems, nodes } = await collectStatus(answering({
+    ...whole, "http://n1:1/status": node(1, deleted("follower")), "http://n3:1/status": node(3),
+    "http://n2:1/status": { ...node(2, deleted("leader")), nodes: [{ number: 3, name: "node-3" }] },
+  }), sources, 1);
+  assert.deepEqual([partitions, deletedGroups, nodes[1]?.replicas, nodes[1]?.leading], [[], [7], 0, 0]);
+  assert.match(problems.join(), /^1 partition lacks a current copy on node-3/);
+});

@@ -84,11 +84,12 @@ async function scrubRegion(run: Run, region: string | undefined): Promise<readon
 function partitionsOf(
   status: ClusterStatus, region: string | undefined, wanted: string | undefined,
 ): readonly (GroupName & { readonly isLost: boolean })[] {
-  const { partitions } = status.regions?.find(({ name }) => name === region) ?? status;
+  const { partitions, deletedGroups = [] } = status.regions?.find(({ name }) => name === region) ?? status;
   const lost = (status.lost ?? []).filter((name) => name.region === region);
   return [
     ...lost.map((name) => ({ ...name, isLost: true })),
     ...partitions.map(({ group, table }) => ({ group, table, region, isLost: false })),
+    ...deletedGroups.map((group) => ({ group, table: null, region, isLost: false })),
   ].filter(({ table }) => wanted === undefined || table === wanted || table?.startsWith(`${wanted}/`));
 }
 

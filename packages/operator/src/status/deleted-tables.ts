@@ -1,25 +1,36 @@
-// Removes the partitions of deleted tables from the nodes' statuses. They remain for a day only so that their streams
+// Removes the partitions of deleted tables from a region's status. They remain for a day only so that their streams
 // can be read, and a test suite leaves hundreds. A partition whose replicas differ is kept, because the operator must
 // name a replica to trust.
 import { isDeletedTableName } from "@azimuth/model/table.ts";
+import type { RegionDetails } from "../cluster-status.ts";
 import { fieldOf, listAt, numberAt, stringAt } from "../json-fields.ts";
+import type { Member } from "../members.ts";
 
-/** Takes the responses of one region's nodes. Returns them without those partitions, and the number of their tables. */
-export function withoutDeletedTables<Response extends { readonly body: unknown }>(
-  responses: readonly Response[],
-): { readonly nodes: readonly Response[]; readonly deletedTables: number } {
+/** Takes a region's status and its nodes' responses. Returns what is shown, and the number of deleted tables. */
+export function withoutDeletedTables(
+  whole: RegionDetails, responses: readonly { readonly member: Member; readonly body: unknown }[],
+): { readonly shown: RegionDetails; readonly deletedTables: number } {
   const groupOf = (report: unknown): number | null => numberAt(report, "group");
-  const reports = responses.flatMap(({ body }) => listAt(body, "groups"))
-    .filter((report) => isDeletedTableName(stringAt(report, "table")));
-  if (reports.length === 0) return { nodes: responses, deletedTables: 0 };
   // A node with an older map still reports such a partition under the table's former name.
-  const omitted = new Set(reports.map(groupOf));
+  const deleted = [...whole.partitions, ...responses.flatMap(({ body }) => listAt(body, "groups"))]
+    .filter((report) => isDeletedTableName(stringAt(report, "table")));
+  if (deleted.length === 0) return { shown: whole, deletedTables: 0 };
+  const omitted = new Set(deleted.map(groupOf));
   for (const dispute of responses.flatMap(({ body }) => listAt(fieldOf(body, "scrub"), "disputed"))) {
     omitted.delete(groupOf(dispute));
   }
-  const nodes = responses.map((response) => {
-    const groups = listAt(response.body, "groups").filter((report) => !omitted.has(groupOf(report)));
-    return typeof response.body !== "object" ? response : { ...response, body: { ...response.body, groups } };
+  const hidden = whole.partitions.filter(({ group }) => omitted.has(group));
+  const nodes = whole.nodes.map((node) => {
+    const reports = listAt(responses.find(({ member }) => member.name === node.name)?.body, "groups");
+    return {
+      ...node,
+      replicas: node.replicas - reports.filter((report) => omitted.has(groupOf(report))).length,
+      leading: node.leading - hidden.filter(({ leader }) => leader === node.name).length,
+    };
   });
-  return { nodes, deletedTables: new Set(reports.map((report) => stringAt(report, "table"))).size };
+  const partitions = whole.partitions.filter(({ group }) => !omitted.has(group));
+  return {
+    shown: { ...whole, nodes, partitions, deletedGroups: hidden.map(({ group }) => group) },
+    deletedTables: new Set(deleted.map((report) => stringAt(report, "table"))).size,
+  };
 }

@@ -19,12 +19,12 @@ const durations = /** @type {const} */ ([
 
 /**
  * Builds the form for the kind named `chosen`, with `target` selected. It calls `choose` when the user selects another
- * kind, and `close` when the user submits it.
+ * kind, and `inject` when the user submits it.
  * @param {Picture} picture
  * @param {{ kinds: readonly Kind[], chosen: string, target: string, choose: (kind: string) => void,
- *   close: () => void }} options
+ *   inject: (fault: object, title: string) => void }} options
  */
-export function faultForm(picture, { kinds, chosen, target, choose, close }) {
+export function faultForm(picture, { kinds, chosen, target, choose, inject }) {
   const kind = kinds.find(({ name }) => name === chosen);
   if (kind === undefined) return null;
   const fields = (/** @type {true | undefined} */ advanced) =>
@@ -36,8 +36,10 @@ export function faultForm(picture, { kinds, chosen, target, choose, close }) {
   const isBrief = kind.defaultForMs === 0;
   const isInstant = chosen === "restart" || chosen === "corrupt";
   const onsubmit = (/** @type {any} */ event) => {
-    close();
-    submit(event, kind);
+    event.preventDefault();
+    const fault = faultOf(event.target, kind);
+    const question = kind.confirmation?.replace("TARGET", () => `${fault.target}`);
+    if (question === undefined || confirm(question)) inject(fault, kind.title);
   };
   return element(
     "form",
@@ -152,10 +154,9 @@ function targetsInRegion({ zones, processes, tables }, { eligible }) {
   return [...zones.map(({ name }) => name), ...nodes, ...routers, ...leaders];
 }
 
-/** @param {any} event @param {Kind} kind */
-function submit(event, kind) {
-  event.preventDefault();
-  const fields = Object.fromEntries(new FormData(event.target));
+/** @param {HTMLFormElement} form @param {Kind} kind */
+function faultOf(form, kind) {
+  const fields = Object.fromEntries(new FormData(form));
   /** @type {Record<string, unknown>} */
   const fault = { kind: kind.name };
   for (const [name, parameter] of Object.entries(kind.parameters)) {
@@ -163,8 +164,7 @@ function submit(event, kind) {
     fault[name] = "min" in parameter ? Number(fields[name]) : parameter.type === "boolean" ? true : fields[name];
   }
   if (fields.seconds !== "0") fault.forMs = Number(fields.seconds) * 1000;
-  if (kind.confirmation !== undefined && !confirm(kind.confirmation.replace("TARGET", () => `${fault.target}`))) return;
-  void act("faults", fault, kind.title);
+  return fault;
 }
 
 /** @param {Picture} picture */

@@ -4,7 +4,7 @@ import { act } from "./actions.js";
 import { byId, element, patch } from "./dom.js";
 import { faultForm } from "./faults.js";
 import { stateLabel } from "./icon.js";
-import { isGuest } from "./server.js";
+import { isGuest, showMessage } from "./server.js";
 import { processState, zoneState } from "./topology.js";
 import { ageText, bytesText } from "./words.js";
 
@@ -31,13 +31,34 @@ const state = {
   picture: undefined,
   /** The fault catalog. @type {readonly import("./faults.js").Kind[]} */
   kinds: [],
+  /** Why the fault in the form was not injected. */
+  refusal: "",
 };
 
 /** Opens the dialog for a zone or a process, or for no target if the name is empty. */
 export function openTarget(/** @type {string} */ target) {
-  state.target = target;
+  Object.assign(state, { target, refusal: "" });
   draw();
   byId("target").showModal();
+}
+
+/**
+ * Injects the form's fault. If that fails, the dialog returns with the reason and with what the user has typed.
+ * @param {object} fault @param {string} title
+ */
+async function inject(fault, title) {
+  const { target } = state;
+  const dialog = byId("target");
+  dialog.close();
+  state.refusal = "";
+  draw();
+  const reply = await act("faults", fault, title);
+  const hasUserLeft = dialog.open || state.target !== target || dialog.closest("[hidden]") !== null;
+  if (reply !== undefined || hasUserLeft) return;
+  state.refusal = byId("message").textContent;
+  showMessage("");
+  dialog.showModal();
+  draw();
 }
 
 /** @param {Picture} picture @param {typeof state.kinds} kinds */
@@ -94,7 +115,7 @@ function draw() {
   const isFixed = process?.kind === "console" || picture.isMystery || isGuest();
   const close = () => byId("target").close();
   const choose = (/** @type {string} */ kind) => {
-    state.kind = kind;
+    Object.assign(state, { kind, refusal: "" });
     draw();
   };
   patch(
@@ -112,7 +133,8 @@ function draw() {
       process === undefined ? null : facts(process, picture.at),
       process?.problem ? element("p", { key: "problem", class: "problem" }, process.problem) : null,
       members.length === 0 || isFixed ? null : buttons(target, possibleActions(members)),
-      isFixed ? null : faultForm(picture, { kinds, chosen, target, choose, close }),
+      isFixed ? null : faultForm(picture, { kinds, chosen, target, choose, inject }),
+      state.refusal ? element("p", { key: "refusal", class: "problem", role: "alert" }, state.refusal) : null,
     ),
   );
 }

@@ -371,6 +371,33 @@ test("a press on Split shows the split under way and then both halves", needsBro
   assert.deepEqual(errors, []);
 });
 
+test("a refused fault brings the dialog back with the reason and the typed values", needsBrowser, async (context) => {
+  const { page } = await openPage(context);
+  const refuse = (route: Route) => route.fulfill({ status: 400, json: { error: "The delay is too long." } });
+  await page.route("**/api/faults", refuse, { times: 1 });
+  await page.click('[aria-label="More faults for az-2"]');
+  await page.fill('[name="ms"]', "250");
+  await page.click('button:text("Inject fault")');
+  assert.match(await page.locator("#target").getByRole("alert").innerText(), /: The delay is too long\.$/);
+  assert.equal(await page.inputValue('[name="ms"]'), "250");
+  await page.click('button:text("Inject fault")');
+  await page.waitForSelector("#faults li");
+  assert.equal(await page.isVisible("#target"), false);
+});
+
+test("a fault that is refused after the user has left shows only the reason", needsBrowser, async (context) => {
+  const { page } = await openPage(context);
+  await page.route("**/api/faults", async (route) => {
+    await page.click("#to-access");
+    await page.waitForSelector("#overview-page", { state: "hidden" });
+    await route.fulfill({ status: 400, json: { error: "The delay is too long." } });
+  });
+  await page.click('[aria-label="More faults for az-2"]');
+  await page.click('button:text("Inject fault")');
+  await page.locator("#message").getByText("The delay is too long.").waitFor();
+  assert.equal(await page.locator("dialog[open]").count(), 0);
+});
+
 test("a fault from the form appears in the list and the log, and is healed", needsBrowser, async (context) => {
   const { page, errors } = await openPage(context);
   await page.click('[aria-label="More faults for az-2"]');

@@ -158,6 +158,7 @@ test("the console's page Access shows denials and explains a request, over HTTPS
   for (const [operation, keys, shown] of [
     ["dynamodb:ListTables", "", /^Denied/],
     ["list-tables", "aws:SourceVpce=vpce-office", /^Allowed/],
+    ["list-tables", "aws:SourceVpce", /^"aws:SourceVpce" is not a context key with a value/],
     ["GetItem", "", /whole request/],
   ] as const) {
     await page.locator("#explain [name=operation]").fill(operation);

@@ -65,17 +65,21 @@ export async function explainAccess(event) {
       Principal: field("principal"),
       Operation: field("operation"),
       Request: request.startsWith("{") ? JSON.parse(request) : { TableName: request },
-      Context: Object.fromEntries(
-        field("context")
-          .split(/\s+/)
-          .map((word) => word.split(/=(.*)/, 2)),
-      ),
+      Context: contextOf(field("context")),
     };
     const { Explanations } = await post("requests", { operation: "ExplainAccess", input });
     patch(byId("explanation"), ...Explanations.map(explanationPart));
   } catch (error) {
     patch(byId("explanation"), element("p", { class: "bad" }, error.message));
   }
+}
+
+/** Parses words of the form KEY=VALUE. @param {string} text */
+function contextOf(text) {
+  const words = text.match(/\S+/g) ?? [];
+  const invalid = words.find((word) => word.indexOf("=") < 1);
+  if (invalid !== undefined) throw new Error(`"${invalid}" is not a context key with a value, as in KEY=VALUE.`);
+  return Object.fromEntries(words.map((word) => word.split(/=(.*)/, 2)));
 }
 
 /** @param {Explanation} explanation */

@@ -95,17 +95,28 @@ export function keyOf({ KeySchema }, item) {
  * @param {Table} table @param {Item} item @param {Item | null} before
  */
 export function saveRequest(table, item, before) {
-  const isNew = before === null || JSON.stringify(keyOf(table, item)) !== JSON.stringify(keyOf(table, before));
-  const known = isNew ? [] : Object.entries(before).slice(0, comparedMax);
-  const [{ AttributeName }] = table.KeySchema;
-  const condition = isNew
-    ? { ConditionExpression: "attribute_not_exists(#k)", ExpressionAttributeNames: { "#k": AttributeName } }
-    : {
-        ConditionExpression: known.map((_, at) => `#a${at} = :a${at}`).join(" AND "),
-        ExpressionAttributeNames: Object.fromEntries(known.map(([name], at) => [`#a${at}`, name])),
-        ExpressionAttributeValues: Object.fromEntries(known.map(([, value], at) => [`:a${at}`, value])),
-      };
-  return { operation: "PutItem", isNew, input: { TableName: table.TableName, Item: item, ...condition } };
+  const oldKey = before === null ? {} : keyOf(table, before);
+  const others = Object.entries(before ?? {}).filter(([name]) => !Object.hasOwn(oldKey, name));
+  const known = [...Object.entries(oldKey), ...others].slice(0, comparedMax);
+  // A key with another spelling, such as 1.0 for 1, still names the old item, so it may satisfy either condition.
+  const mayBeNew = before === null || JSON.stringify(keyOf(table, item)) !== JSON.stringify(oldKey);
+  const conditions = [
+    ...(mayBeNew ? ["attribute_not_exists(#k)"] : []),
+    ...(before === null ? [] : [known.map((_, at) => `#a${at} = :a${at}`).join(" AND ")]),
+  ];
+  const input = {
+    TableName: table.TableName,
+    Item: item,
+    ConditionExpression: conditions.join(" OR "),
+    ExpressionAttributeNames: {
+      ...(mayBeNew ? { "#k": table.KeySchema[0].AttributeName } : {}),
+      ...Object.fromEntries(known.map(([name], at) => [`#a${at}`, name])),
+    },
+    ...(before === null
+      ? {}
+      : { ExpressionAttributeValues: Object.fromEntries(known.map(([, value], at) => [`:a${at}`, value])) }),
+  };
+  return { operation: "PutItem", input };
 }
 
 /** The number of attributes compared in a condition, because an expression is limited to 4 KB. */

@@ -64,7 +64,18 @@ test("an item is saved only over what was read, and one with a new key only wher
   const changed = saveRequest(table, { ...before, state: { S: "paid" } }, before);
   assert.equal(changed.input.ConditionExpression, "#a0 = :a0 AND #a1 = :a1 AND #a2 = :a2");
   assert.equal(saveRequest(table, before, null).input.ConditionExpression, "attribute_not_exists(#k)");
-  assert.equal(saveRequest(table, { ...before, number: { N: "2" } }, before).isNew, true);
+  assert.equal(saveRequest(table, {}, null).input.ConditionExpression, "attribute_not_exists(#k)");
+  assert.equal(
+    saveRequest(table, { ...before, number: { N: "1.0" } }, before).input.ConditionExpression,
+    "attribute_not_exists(#k) OR #a0 = :a0 AND #a1 = :a1 AND #a2 = :a2",
+  );
+});
+
+test("the condition for a wide item includes its key, so that it cannot replace a similar item", () => {
+  const columns = Object.fromEntries(Array.from({ length: 150 }, (_, position) => [position, { S: "same" }]));
+  const before = { ...columns, customer: { S: "ann" }, number: { N: "1" } };
+  const { input } = saveRequest(table, { ...before, number: { N: "2" } }, before);
+  assert.deepEqual(Object.values(input.ExpressionAttributeNames).slice(0, 4), ["customer", "customer", "number", "0"]);
 });
 
 test("a table is restored to a second of the reader's time, or to the latest", () => {

@@ -115,7 +115,7 @@ function joinPart({ sentence, moves, zone }) {
     { id: "join", class: "join" },
     sentence,
     ` Amber marks the node${moves.length === 0 ? "" : ` and the partitions that would move: ${listed}${more}`}. `,
-    element("code", {}, `npx azimuth add-node --zone ${zone}`),
+    element("code", {}, `azimuth add-node --zone ${zone}`),
     " adds it to a local cluster.",
   );
 }

@@ -233,6 +233,14 @@ test("a dead endpoint gets its own outage, and the calls that no router saw do n
   assert.match(text, /The endpoint stopped responding: outage of 10 s, in which no call reached a router/);
 });
 
+test("the progress counts from the same start as the report", async () => {
+  const starts = new Map<string, number | undefined>();
+  const watch: DrillOptions["watch"] = ({ event }, began) => event.kind === "phase" && starts.set(event.phase, began);
+  const { times } = await run({ down: ["node-1"], from: 3_000, to: 6_000, options: { watch } });
+  assert.equal(starts.get("preparing"), undefined);
+  assert.deepEqual([starts.get("steady"), starts.get("judging")], [times.began, times.began]);
+});
+
 test("an outage of writes is reported although reads succeed, and not again if they fail too", async () => {
   const fault = { down: ["node-1"], from: 3_000, to: 6_000 };
   const isDuring = (ms: number): boolean => ms >= fault.from && ms < fault.to;

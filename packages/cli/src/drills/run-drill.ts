@@ -344,9 +344,8 @@ async function watchDrill(
   onStart: (running: RunningDrill) => void,
 ): Promise<DrillVerdict> {
   const isTerminal = columns !== undefined;
-  const began = deps.clock.wallNow();
-  const watch = ({ at, event }: TimedEvent): void => {
-    const time = `${((at - began) / 1_000).toFixed(0).padStart(4)} s  `;
+  const watch = ({ at, event }: TimedEvent, began: number | undefined): void => {
+    const time = (began === undefined ? "" : `${((at - began) / 1_000).toFixed(0)} s  `).padStart(8);
     const erase = isTerminal ? "\r\u001b[K" : "";
     if (event.kind === "phase") return print(`${erase}${time}${visibleLines(event.message)}\n`);
     if (event.kind === "note") return print(`${erase}${time}  ${visibleLines(event.message)}\n`);

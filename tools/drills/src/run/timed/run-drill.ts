@@ -77,7 +77,8 @@ export interface RunningDrill {
 }
 
 export interface DrillOptions {
-  readonly watch?: (event: TimedEvent) => void;
+  /** `began` is the start from which the report counts. It is undefined during the preparation. */
+  readonly watch?: (event: TimedEvent, began: number | undefined) => void;
   /** A task that injects faults itself. It runs in the fault phase, which lasts until it has ended. */
   readonly meanwhile?: () => Promise<unknown>;
   /** Returns whether a fault comes from that task. By default every fault does. */
@@ -160,6 +161,7 @@ class DrillRun {
   #plan: RegionPlan | undefined;
   #machine: MachineWatch | undefined;
   #hasRegions = false;
+  #began: number | undefined;
   script: RunningLoad | undefined;
   withheldBecause: string | undefined;
   history: History | undefined;
@@ -199,6 +201,7 @@ class DrillRun {
       load = await this.#prepare();
       followed = this.#follow(following);
       times.began = Math.min(clock.wallNow(), (this.#application && this.#firstItemRequest())?.began ?? Infinity);
+      this.#began = times.began;
       usageBefore = this.#deps.readUsage?.();
       this.#enter("steady", `Measuring the steady state for ${durationText(this.#drill.steadyMs)}.`);
       await this.#watchSteadyState(times.began);
@@ -625,7 +628,7 @@ class DrillRun {
     const message = event.kind === "second" ? undefined : maskOutput(event.message, this.#secrets);
     const timed: TimedEvent = { at: this.#deps.clock.wallNow(), event: { ...event, ...(message && { message }) } };
     this.events.push(timed);
-    this.#options.watch?.(timed);
+    this.#options.watch?.(timed, this.#began);
   }
 }
 

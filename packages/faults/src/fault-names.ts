@@ -91,5 +91,12 @@ export function withKnownStart(fault: CurrentFault, previous: readonly PolledFau
 export type RequestFault = Extract<FaultSpec, { readonly kind: "responses" | "endpoint" | "stale-reads" }>;
 
 export function isRequestFault(fault: FaultSpec): fault is RequestFault {
-  return fault.kind === "responses" || fault.kind === "endpoint" || fault.kind === "stale-reads";
+  return isResponseFault(fault) || fault.kind === "stale-reads";
+}
+
+/** Returns whether the fault delays, replaces or drops a router's responses to the requests that match its filter. */
+export function isResponseFault<Any extends { readonly kind: string }>(
+  fault: Any,
+): fault is Extract<Any, { readonly kind: "responses" | "endpoint" }> {
+  return fault.kind === "responses" || fault.kind === "endpoint";
 }

@@ -8,7 +8,7 @@
 // listed, until it is healed or its time is up.
 import type { DeliveredFault } from "@azimuth/faults/active-faults.ts";
 import type { CurrentFault, Fault, FaultKind } from "@azimuth/faults/fault.ts";
-import { describeFault, isReplicationFault, nameOf } from "@azimuth/faults/fault-names.ts";
+import { describeFault, isReplicationFault, isResponseFault, nameOf } from "@azimuth/faults/fault-names.ts";
 import { rampOf } from "@azimuth/faults/ramp.ts";
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
@@ -161,7 +161,7 @@ export class FaultManager {
       if (injection === undefined || fault.kind in stateAfter) return [];
       const restMs = endsAt === null ? null : Math.max(0, endsAt - now);
       const peers = injection.peers === undefined ? {} : { peers: injection.peers };
-      const isTimed = fault.kind === "responses" || fault.kind === "endpoint" || rampOf(fault) !== undefined;
+      const isTimed = isResponseFault(fault) || rampOf(fault) !== undefined;
       const end = "rampDownMs" in fault && restMs !== null ? { until: this.#deps.clock.wallNow() + restMs } : {};
       return [{ id, fault, restMs, ...peers, ...(isTimed ? { since } : {}), ...end } as DeliveredFault];
     });

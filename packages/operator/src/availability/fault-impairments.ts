@@ -1,7 +1,7 @@
 // Finds the injected faults with which routers fail or delay requests. A probe cannot observe them: it would use up a
 // fault that counts calls, change a seeded selection, and miss a fault that is limited to a user's table.
 import type { CurrentFault, Fault } from "@azimuth/faults/fault.ts";
-import { describeFault } from "@azimuth/faults/fault-names.ts";
+import { describeFault, isResponseFault } from "@azimuth/faults/fault-names.ts";
 import { namesKeys, withKeysHidden } from "@azimuth/faults/key-filter.ts";
 import { rampLevel, rampOf } from "@azimuth/faults/ramp.ts";
 import { failing, type Impairment } from "./impairment.ts";
@@ -21,7 +21,7 @@ export function faultImpairments(
   const failingRouters = new Set<string>();
   return faults.flatMap((active): readonly Impairment[] => {
     const { fault, processes } = active;
-    if (fault.kind !== "responses" && fault.kind !== "endpoint") return [];
+    if (!isResponseFault(fault)) return [];
     const percent = (fault.percent ?? 100) * strengthOf(active, at);
     // A fault for a number of calls stays active when it is used up, so only the traffic can show its effect.
     const isLimited = (fault.nth ?? fault.times) !== undefined;

@@ -2,7 +2,7 @@
 // partitions, at its time. A fault is named as a cause only if it is of a kind that explains the wait in question, and
 // was on the process or the link where the request waited.
 import type { FaultKind } from "@azimuth/faults/fault.ts";
-import { describeFault, standardNameOf } from "@azimuth/faults/fault-names.ts";
+import { describeFault, isResponseFault, standardNameOf } from "@azimuth/faults/fault-names.ts";
 import type { FaultPeriod } from "../fault-periods.ts";
 import type { Trace, TraceFault } from "../trace-types.ts";
 
@@ -39,7 +39,7 @@ export class RequestFaults {
       const lastsMs = wasRetried && outages.includes(fault.kind) ? aftermathMs : 0;
       if (since > request.ended || (until ?? Infinity) + lastsMs < request.began) return false;
       // A response fault affects only some requests, and the router records which.
-      if ((fault.kind === "responses" || fault.kind === "endpoint") && fault.effect !== request.fault) return false;
+      if (isResponseFault(fault) && fault.effect !== request.fault) return false;
       return involved.has(process) && (peers === undefined || peers.some((peer) => involved.has(peer)));
     });
   }

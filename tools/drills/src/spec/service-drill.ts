@@ -1,5 +1,6 @@
 // Completes and checks a drill that has, or lacks, a service. It runs after the command line has been applied, because
 // any drill can be given a service there.
+import { isResponseFault } from "@azimuth/faults/fault-names.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
 import {
   endsProcess,
@@ -191,7 +192,7 @@ function findStepProblem({ service }: Drill, { fault, replaces }: DrillStep): st
     const subject = isInstance ? `The target ${fault.target}` : `The fault ${fault.kind}`;
     return `${subject} needs a service that the drill starts: give "service.run" or --service.`;
   }
-  const isOnCalls = fault.kind === "responses" || fault.kind === "endpoint";
+  const isOnCalls = isResponseFault(fault);
   if (isInstance && !isOnCalls && !instanceFaultKinds.includes(fault.kind)) {
     return `The fault ${fault.kind} applies to the database, and not to ${fault.target}.`;
   }

@@ -1,5 +1,6 @@
 // Divides a fault between the cluster and the instances of a service. Both get a zone's. Steps, the console's routes
 // and the faults that a drill polls all pass through here, so that a fault means the same everywhere.
+import { isResponseFault } from "@azimuth/faults/fault-names.ts";
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import { isRegionName } from "@azimuth/regions/region-names.ts";
 import { affects, isServiceFault, type InstanceFault } from "@azimuth/zonal-service/instances/conditions.ts";
@@ -21,7 +22,7 @@ export interface SplitFault {
 
 /** A fault on the DynamoDB calls of a zone or a service is one fault for each of its instances. */
 export function byCaller(fault: InstanceFault, placements: readonly Placement[]): readonly InstanceFault[] {
-  const isOnCalls = (fault.kind === "responses" || fault.kind === "endpoint") && !isRegionName(fault.target ?? "");
+  const isOnCalls = isResponseFault(fault) && !isRegionName(fault.target ?? "");
   const callers = isOnCalls ? instancesIn(placements, fault.target) : [];
   return callers.length > 1 ? callers.map(({ name }) => ({ ...fault, target: name })) : [fault];
 }
@@ -42,7 +43,7 @@ export function splitFault(fault: InstanceFault, placements: readonly Placement[
     return { error: `The service has no instance in ${fault.target}; there are ${known}.` };
   }
   const [instance] = isRegionName(fault.target ?? "") ? [] : named;
-  if ((fault.kind === "responses" || fault.kind === "endpoint") && instance !== undefined) {
+  if (isResponseFault(fault) && instance !== undefined) {
     // A router knows an instance as a caller.
     const { target: _zone, ...everywhere } = fault;
     return { onCluster: { ...everywhere, caller: instance.name } };

@@ -2,7 +2,7 @@
 import { parseTarget } from "@azimuth/faults/targets.ts";
 import { isCatalogFault, type DrillStep } from "@azimuth/drills/spec/drill.ts";
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
-import { isEligible, isReplicationFault } from "@azimuth/faults/fault-names.ts";
+import { isEligible, isReplicationFault, isResponseFault } from "@azimuth/faults/fault-names.ts";
 import { planRegion, zoneNames } from "@azimuth/model/topology.ts";
 import type { ClusterSettings } from "@azimuth/runs/cluster/cluster-settings.ts";
 import type { NodeStep } from "@azimuth/runs/cluster/node-steps.ts";
@@ -28,7 +28,7 @@ export function simulatedFault({ fault, replaces }: DrillStep, load: Point["load
   if (fault.kind === "corrupt" && (fault.part ?? "value") === "value") {
     throw needsRealCluster("the corruption of a value");
   }
-  if (fault.kind === "responses" || fault.kind === "endpoint") checkFilter(fault, load);
+  if (isResponseFault(fault)) checkFilter(fault, load);
   return fault;
 }
 

@@ -1,7 +1,7 @@
 // Finds the faults of requests (`responses`, `endpoint`, `stale-reads`) that affected no request, and so tested
 // nothing. As in a drill, the evidence is in the routers' request logs. A log is bounded and ends with its process, so
 // it is read throughout the run, and before each fault.
-import type { RequestFault } from "@azimuth/faults/fault-names.ts";
+import { isResponseFault, type RequestFault } from "@azimuth/faults/fault-names.ts";
 import { matchesKey, namesKeys } from "@azimuth/faults/key-filter.ts";
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import { injectedEffect } from "@azimuth/faults/legacy-names.ts";
@@ -96,5 +96,5 @@ export class FaultEvidence {
 }
 
 function effectOf(fault: FaultSpec): string {
-  return fault.kind === "responses" || fault.kind === "endpoint" ? fault.effect : "";
+  return isResponseFault(fault) ? fault.effect : "";
 }

@@ -6,6 +6,7 @@
 // machines is measured as unavailable, and is still checked.
 import type { ClusterEvent } from "@azimuth/cluster/events/cluster-event.ts";
 import { needsRouterLog, type RouterLog } from "@azimuth/drills/judge/judge-record.ts";
+import { isResponseFault } from "@azimuth/faults/fault-names.ts";
 import type { Timer } from "@azimuth/foundation/clock.ts";
 import { locateItem } from "@azimuth/runs/cluster/cluster-view.ts";
 import { ClusterWatch } from "@azimuth/runs/cluster/cluster-watch.ts";
@@ -118,8 +119,7 @@ async function runLoad(run: Run, hooks: RunHooks): Promise<SimulatedRun> {
   const { requests = [], gaps = [], hasDroppedBodies = false } = logs ?? {};
   const partitionOf: RouterLog["partitionOf"] = (item) => locateItem(watch.groups, item);
   const hasOnlyResponseFaults =
-    point.nodeSteps.length === 0 &&
-    point.faults.every(({ fault }) => fault.kind === "responses" || fault.kind === "endpoint");
+    point.nodeSteps.length === 0 && point.faults.every(({ fault }) => isResponseFault(fault));
   return {
     times,
     rate,

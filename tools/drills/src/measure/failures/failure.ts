@@ -1,5 +1,6 @@
 // Collects what the rules need to explain a failed assertion about users: the requests that made it fail, their
 // commonest cause, and what they waited for.
+import { isResponseFault } from "@azimuth/faults/fault-names.ts";
 import type { Place } from "@azimuth/problems/problem.ts";
 import { isOwnError, type UserRequest } from "@azimuth/zonal-service/evidence.ts";
 import type { AssertionResult } from "../../evidence/assertion-result.ts";
@@ -56,7 +57,7 @@ export function measureFailure(evidence: ProblemEvidence, assertion: AssertionRe
     detail: group && evidence.describe(group),
     service: group?.source?.service ?? drill.service?.name,
     lacksInstance: assertion.kind === "userRecovery" && Boolean(users.absent?.length),
-    hasOnlyCallFaults: faults.every(({ spec }) => spec.kind === "responses" || spec.kind === "endpoint"),
+    hasOnlyCallFaults: faults.every(({ spec }) => isResponseFault(spec)),
   };
   return group === undefined ? failure : { ...failure, ...findAwaited(failure, group) };
 }

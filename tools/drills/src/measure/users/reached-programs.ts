@@ -1,5 +1,6 @@
 // Tells which programs of `services` were in use, and which the faults reached. A fault on a program that nothing calls
 // has tested nothing.
+import { isResponseFault } from "@azimuth/faults/fault-names.ts";
 import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
 import { programsOf } from "@azimuth/zonal-service/programs.ts";
 import type { ServiceSpec } from "@azimuth/zonal-service/spec.ts";
@@ -33,9 +34,7 @@ export function findReach(
   const reached = new Set(
     faults
       .flatMap(({ spec, instances = [] }) =>
-        spec.kind === "responses" || spec.kind === "endpoint"
-          ? callers.filter((name) => (spec.caller ?? name) === name)
-          : instances,
+        isResponseFault(spec) ? callers.filter((name) => (spec.caller ?? name) === name) : instances,
       )
       .concat(replacementsOf({ faults }).map(({ instance }) => instance))
       .map(serviceNameOf),

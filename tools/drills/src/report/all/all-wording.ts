@@ -1,4 +1,5 @@
 // The table and the sentences of `azimuth drill all`, which its text, HTML and JUnit reports and the console share.
+import { isResponseFault } from "@azimuth/faults/fault-names.ts";
 import { listText } from "@azimuth/foundation/text/words.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
 import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
@@ -106,7 +107,7 @@ function resultText(result: ScenarioResult): string {
 }
 
 function affectsOnlyCalls({ steps }: DrillVerdict["drill"]): boolean {
-  return steps.every(({ fault }) => fault.kind === "responses" || fault.kind === "endpoint");
+  return steps.every(({ fault }) => isResponseFault(fault));
 }
 
 /** Returns what a reader needs to know about a scenario without a verdict, each line with its label. */

@@ -1,5 +1,6 @@
 // Resolves the targets of a step from an AWS Fault Injection Service template on the cluster under test. The
 // template names the resources of a team's AWS account, which the cluster may or may not have.
+import { isResponseFault } from "@azimuth/faults/fault-names.ts";
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import { listAt, stringAt, textsAt } from "@azimuth/operator/json-fields.ts";
@@ -40,7 +41,7 @@ export async function resolveTargets(
     if (!isBuiltIn) return resolveTables(client, drill, step, ofAllTables);
     return { faults: [ofAllTables], note: "The template's tables are replaced by all global tables of the cluster." };
   }
-  if ((fault.kind === "responses" || fault.kind === "endpoint") && fault.caller !== undefined) {
+  if (isResponseFault(fault) && fault.caller !== undefined) {
     const { caller, ...ofAllCallers } = fault;
     if (isBuiltIn) return { faults: [ofAllCallers], note: "The template's roles are replaced by all callers." };
     const response = await client.call("DescribeAccess", {});

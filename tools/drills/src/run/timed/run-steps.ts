@@ -1,7 +1,7 @@
 // Injects the faults of a drill's steps on schedule, and logs when each began and ended. run-drill.ts calls it between
 // the steady state and the recovery, and heals whatever remains.
 import { seedMax } from "@azimuth/faults/catalog.ts";
-import { nameOf } from "@azimuth/faults/fault-names.ts";
+import { isResponseFault, nameOf } from "@azimuth/faults/fault-names.ts";
 import { rampOf } from "@azimuth/faults/ramp.ts";
 import type { RegionPlan } from "@azimuth/runs/loads/load-spec.ts";
 import type { ServiceClient } from "@azimuth/runs/loads/service-client.ts";
@@ -124,8 +124,7 @@ async function inject(context: StepContext, given: InstanceFault, step: DrillSte
   if (error !== undefined) return context.abort(error);
   if (note !== undefined) context.addNote(note);
   const { forMs = 0, ...fault } = onCluster ?? given;
-  const isSingle =
-    (fault.kind === "responses" || fault.kind === "endpoint") && (fault.nth ?? fault.times) !== undefined;
+  const isSingle = isResponseFault(fault) && (fault.nth ?? fault.times) !== undefined;
   const span = isSingle ? ` (if it comes within ${durationText(forMs)})` : ` for ${durationText(forMs)}`;
   const replacing = step.replaces === true ? replaceContextOf(context) : undefined;
   const description = `${describeStepFault(fault)}${replacing ? " while instances start" : forMs === 0 ? "" : span}`;
@@ -226,8 +225,6 @@ async function runCommandStep(context: StepContext, spec: CommandFault, { isOpti
 /** Seeds a probabilistic fault, unless it has a seed. `position` is the fault's index in the drill. */
 export function withSeed<Fault extends StepFault>(fault: Fault, seed: number, position: number): Fault {
   const isRandom =
-    (fault.kind === "responses" || fault.kind === "endpoint") &&
-    fault.seed === undefined &&
-    (fault.percent !== undefined || rampOf(fault) !== undefined);
+    isResponseFault(fault) && fault.seed === undefined && (fault.percent !== undefined || rampOf(fault) !== undefined);
   return isRandom ? { ...fault, seed: (seed + position * randomSeeds) % (seedMax + 1) } : fault;
 }

@@ -1,6 +1,7 @@
 // Parses a drill file (a fault experiment, in YAML) into a Drill, or returns one error message with its line.
 // docs/reference/drill-files.md describes the format; packages/faults defines the fields of a fault.
 import { seedMax } from "@azimuth/faults/catalog.ts";
+import { isResponseFault } from "@azimuth/faults/fault-names.ts";
 import { findCatalogEntry } from "@azimuth/faults/legacy-names.ts";
 import { isSeed, parseFault } from "@azimuth/faults/parse-fault.ts";
 import { readCluster } from "@azimuth/runs/cluster/cluster-settings.ts";
@@ -162,7 +163,7 @@ function readStep(fields: Fields): DrillStep {
   const fault = fields.names().includes("command") ? readCommandFault(fields, forMs) : readFault(fields, forMs);
   const isOutage =
     fault.kind === "refuse" ||
-    ((fault.kind === "responses" || fault.kind === "endpoint") &&
+    (isResponseFault(fault) &&
       !fields.names().some((name) => ["target", "rampUp", "rampDown", "nth", "times"].includes(name)));
   if (replaces === true && !isOutage) {
     throw fields.error(

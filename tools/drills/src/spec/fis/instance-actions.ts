@@ -1,6 +1,7 @@
 // Translates the FIS actions that act on the application's own machines, for a drill that starts a service in the
 // zones. Without such a service these actions are skipped or widened (action-faults.ts). Source: the FIS actions
 // reference.
+import { isResponseFault } from "@azimuth/faults/fault-names.ts";
 import { defaultZones } from "@azimuth/model/topology.ts";
 import type { FisAction } from "./template.ts";
 import {
@@ -77,9 +78,7 @@ function inOwnZones(action: FisAction, general: Extract<Translation, { faults: u
     general.preferredRegion === undefined &&
     general.faults.every(
       (fault) =>
-        (fault.kind === "endpoint" || fault.kind === "responses") &&
-        fault.caller === undefined &&
-        (fault.target ?? experimentRegion) === experimentRegion,
+        isResponseFault(fault) && fault.caller === undefined && (fault.target ?? experimentRegion) === experimentRegion,
     );
   const differences = (general.differences ?? []).map((text) =>
     text.replace("DynamoDB's zone", "the instance and DynamoDB in"),

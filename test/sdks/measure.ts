@@ -17,7 +17,10 @@ process.stdout.write(JSON.stringify(await measure()));
 async function measure() {
   const alone = await measureAlone();
   let awsConnections = 0;
-  aws.on("connection", () => awsConnections++);
+  aws.on("connection", (socket) => {
+    awsConnections++;
+    socket.destroy();
+  });
   const endpoint = alone.readsServiceVariable ? "" : "$AWS_ENDPOINT_URL_DYNAMODB";
   // These searches mostly wait for the SDK's back-off.
   const [wrong, right, toAws] = await Promise.all([

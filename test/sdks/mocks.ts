@@ -36,12 +36,20 @@ export async function mockDynamoDb(...failures: readonly ("close" | "error")[]):
   return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, requests };
 }
 
-/** Makes `awsHost` resolve to a listener that closes each connection. The process must run under `loopbackOnly`. */
+/**
+ * Makes `awsHost` resolve to a listener that never responds. It leaves each connection open, because a program would
+ * otherwise retry while it is being ended. The process must run under `loopbackOnly`.
+ */
 export async function mockAws(folder: string): Promise<Server> {
   assert.deepEqual(Object.keys(networkInterfaces()), ["lo"], "This process must run in a loopback-only namespace.");
   writeFileSync(join(folder, "hosts"), `127.0.0.1 localhost ${awsHost}\n`);
   await succeed(["mount", "--bind", join(folder, "hosts"), "/etc/hosts"]);
-  const server = createTcpServer((socket) => socket.destroy());
+  const server = createTcpServer((socket) =>
+    socket
+      .on("error", () => {})
+      .resume()
+      .unref(),
+  );
   await once(server.listen(443, "127.0.0.1").unref(), "listening");
   return server;
 }

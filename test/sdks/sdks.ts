@@ -6,7 +6,7 @@
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
-import { maven, succeed, type Tool } from "./tools.ts";
+import { maven, pipInstall, succeed, type Tool } from "./tools.ts";
 
 export interface Sdk {
   /** The name of its rows in docs/reference/sdks.md. */
@@ -31,11 +31,7 @@ export const installJavaScript = buildOnce(javascript, [
   "--no-audit",
   "--prefer-offline",
 ]);
-export const installPython = buildOnce(python, [
-  "sh",
-  "-c",
-  "{ test -e target/bin/pip || python3 -m venv target; } && target/bin/pip install --requirement requirements.txt",
-]);
+export const installPython = buildOnce(python, ["sh", "-c", pipInstall]);
 export const buildJava = buildOnce(java, [
   ...maven,
   "compile",

@@ -60,6 +60,14 @@ export interface Outcome {
   readonly output: string;
 }
 
+/**
+ * A shell command that installs requirements.txt into the virtual environment `target`. It replaces an environment
+ * whose interpreter is gone, as the one of .ci/run is after each run.
+ */
+export const pipInstall =
+  "{ target/bin/pip --version || python3 -m venv --clear target; } && " +
+  "target/bin/pip install --requirement requirements.txt";
+
 export function run([program = "", ...words]: readonly string[], options: RunOptions = {}): Promise<Outcome> {
   const inherited = Object.entries(process.env).filter(
     ([name]) => program !== loopbackOnly[0] || !/^AWS_|^AZIMUTH_CONTROL|_proxy$/i.test(name),

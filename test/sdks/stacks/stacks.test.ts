@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { before, describe, test } from "node:test";
 import { assertLines, runAsInstance } from "../../adapters/instance-run.ts";
-import { maven, skipWithout, succeed } from "../tools.ts";
+import { maven, pipInstall, skipWithout, succeed } from "../tools.ts";
 
 test(
   "the JavaScript SDK v2 keeps its retries, and it and Dynamoose have their lines",
@@ -21,10 +21,7 @@ test(
 
 describe("Python", { skip: skipWithout("python3 with venv") }, () => {
   const cwd = join(import.meta.dirname, "python");
-  before(async () => {
-    await succeed(["python3", "-m", "venv", "target"], { cwd });
-    await succeed(["target/bin/pip", "install", "--requirement", "requirements.txt"], { cwd });
-  });
+  before(() => succeed(["sh", "-c", pipInstall], { cwd }));
   const uvicorn = "uvicorn service:asgi --fd FD --lifespan off";
   const asynchronous = ["awaited", "task", "thread", "executor", "anyio"];
   for (const [server, labels] of [

@@ -93,30 +93,33 @@ export function keyOf({ KeySchema }, item) {
  * Builds a conditional PutItem. It replaces `before` only if that is unchanged, and creates an item with a new key only
  * if none exists.
  * @param {Table} table @param {Item} item @param {Item | null} before
+ * @returns {{ operation: string, input: Record<string, any> }}
  */
 export function saveRequest(table, item, before) {
-  const oldKey = before === null ? {} : keyOf(table, before);
-  const others = Object.entries(before ?? {}).filter(([name]) => !Object.hasOwn(oldKey, name));
+  const put = (/** @type {object} */ condition) => ({
+    operation: "PutItem",
+    input: { TableName: table.TableName, Item: item, ...condition },
+  });
+  const absent = "attribute_not_exists(#k)";
+  const keyName = { "#k": table.KeySchema[0].AttributeName };
+  if (before === null) return put({ ConditionExpression: absent, ExpressionAttributeNames: keyName });
+
+  const oldKey = keyOf(table, before);
+  const others = Object.entries(before).filter(([name]) => !Object.hasOwn(oldKey, name));
   const known = [...Object.entries(oldKey), ...others].slice(0, comparedMax);
-  // A key with another spelling, such as 1.0 for 1, still names the old item, so it may satisfy either condition.
-  const mayBeNew = before === null || JSON.stringify(keyOf(table, item)) !== JSON.stringify(oldKey);
-  const conditions = [
-    ...(mayBeNew ? ["attribute_not_exists(#k)"] : []),
-    ...(before === null ? [] : [known.map((_, at) => `#a${at} = :a${at}`).join(" AND ")]),
-  ];
-  const input = {
-    TableName: table.TableName,
-    Item: item,
-    ConditionExpression: conditions.join(" OR "),
-    ExpressionAttributeNames: {
-      ...(mayBeNew ? { "#k": table.KeySchema[0].AttributeName } : {}),
-      ...Object.fromEntries(known.map(([name], at) => [`#a${at}`, name])),
-    },
-    ...(before === null
-      ? {}
-      : { ExpressionAttributeValues: Object.fromEntries(known.map(([, value], at) => [`:a${at}`, value])) }),
+  const unchanged = {
+    ConditionExpression: known.map((_, at) => `#a${at} = :a${at}`).join(" AND "),
+    ExpressionAttributeNames: Object.fromEntries(known.map(([name], at) => [`#a${at}`, name])),
+    ExpressionAttributeValues: Object.fromEntries(known.map(([, value], at) => [`:a${at}`, value])),
   };
-  return { operation: "PutItem", input };
+  if (JSON.stringify(keyOf(table, item)) === JSON.stringify(oldKey)) return put(unchanged);
+
+  // A key with another spelling, such as 1.0 for 1, still names the old item, so it may satisfy either condition.
+  return put({
+    ...unchanged,
+    ConditionExpression: `${absent} OR ${unchanged.ConditionExpression}`,
+    ExpressionAttributeNames: { ...keyName, ...unchanged.ExpressionAttributeNames },
+  });
 }
 
 /** The number of attributes compared in a condition, because an expression is limited to 4 KB. */

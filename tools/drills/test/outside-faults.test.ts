@@ -237,7 +237,7 @@ test("the progress counts from the same start as the report", async () => {
   const starts = new Map<string, number | undefined>();
   const watch: DrillOptions["watch"] = ({ event }, began) => event.kind === "phase" && starts.set(event.phase, began);
   const { times } = await run({ down: ["node-1"], from: 3_000, to: 6_000, options: { watch } });
-  assert.equal(starts.get("preparing"), undefined);
+  assert.deepEqual([...starts][0], ["preparing", undefined]);
   assert.deepEqual([starts.get("steady"), starts.get("judging")], [times.began, times.began]);
 });
 

@@ -67,6 +67,31 @@ test("a correct service passes the loss of a zone, whose instance fails users on
   }
 });
 
+test("a killed instance stays in rotation as long as a silent one, at any phase of its health checks", async () => {
+  // It needs no database, so it serves its users until its process ends. In every other second its checks are slow.
+  const cached: Model =
+    ({ sleep, now }) =>
+    async ({ path }) => {
+      if (path === "/health" && now() % 2_000 < 1_000) await sleep(600);
+      return 200;
+    };
+  const lose = async (fault: string, balancer: string, steady: string) => {
+    const step = `{ fault: ${fault}, target: az-2, for: 4s }`;
+    const text = drill(step, `steady: ${steady}\nrecovery: 0s`, `balancer: { ${balancer} }`);
+    const { users } = await runVirtual(text.replace(`[${order}]`, "[GET /products], rate: 30"), cached);
+    const removalMs = users.states.find(({ state }) => state === "unhealthy")!.began - users.states[0]!.began;
+    return { removalMs, failed: users.zones[1]!.failed };
+  };
+  for (const balancer of ["", "interval: 250ms", "unhealthyThreshold: 1"]) {
+    for (const steady of ["2s", "2500ms", "3s", "3500ms"]) {
+      const [killed, paused] = [await lose("kill", balancer, steady), await lose("pause", balancer, steady)];
+      const message = JSON.stringify({ balancer, steady, killed, paused });
+      assert.ok(Math.abs(killed.removalMs - paused.removalMs) <= 10, message);
+      if (balancer === "") assert.ok(killed.failed > 0, message);
+    }
+  }
+});
+
 test("a shift, a graceful stop and a restart fail nobody", async () => {
   for (const step of ["shift, for: 5s", "stop, for: 5s", "restart"]) {
     const { outcome, users } = await runVirtual(

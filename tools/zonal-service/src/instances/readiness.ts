@@ -110,10 +110,15 @@ export class Readiness {
   /** Returns undefined if the instance is healthy. */
   async check(name: string, timeoutMs: number): Promise<FailedCheck | undefined> {
     const member = this.#members.find((each) => each.name === name) as Member;
-    const problem = await this.#probe(member, timeoutMs);
     const { clock, evidence, isLosingPower } = this.#deps;
+    const timeoutAt = clock.now() + timeoutMs;
+    const problem = await this.#probe(member, timeoutMs);
     evidence.noteCheck(name, problem);
-    if (isLosingPower(member.instance.placement)) return problem ?? down("it is losing power");
+    if (isLosingPower(member.instance.placement)) {
+      // Its process may still respond, but a machine without power is silent, so the check takes its whole timeout.
+      await sleep(clock, timeoutAt - clock.now());
+      return problem ?? down("it is losing power");
+    }
     if (!member.instance.isAlive) return problem ?? down("it is shutting down");
     this.#trackFailures(name, problem);
     if (problem?.reason !== "status") this.#refusingSinceByName.delete(name);

@@ -41,7 +41,7 @@ export interface Sources extends RegionalMembers {
   readonly listsDeletedTables?: boolean;
 }
 
-/** How long a process may take to connect with the others after its start. */
+/** How long a process may take to connect with the others once it serves requests. */
 const settledMs = 3_000;
 
 interface StatusResponse {
@@ -234,9 +234,10 @@ function peerReport(
     body,
     problem,
   } = response;
-  const since = reports.get(name)?.since ?? -Infinity;
+  // A start can take many seconds. Processes before 0.8.0 do not say when theirs ended.
+  const servingMs = numberAt(body, "servingMs") ?? at - (reports.get(name)?.since ?? -Infinity);
   const isReconnecting = (lostMs: number): boolean => absences.explains(name, { at, lostMs });
-  return problem === null ? [{ name, zone, isRouter, isSettled: at - since >= settledMs, isReconnecting, body }] : [];
+  return problem === null ? [{ name, zone, isRouter, isSettled: servingMs >= settledMs, isReconnecting, body }] : [];
 }
 
 function processView(

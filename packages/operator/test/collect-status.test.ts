@@ -203,6 +203,7 @@ async function collectCut(
   since = -10_000,
   leaders: Readonly<Record<string, number>> = {},
   lostMs = 60_000,
+  servingMs?: number,
 ) {
   const names = ["node-1", "node-2", "node-3", "node-4", "node-5", "node-6", "router-1"];
   const nodes = parseMembers(
@@ -221,7 +222,7 @@ async function collectCut(
   const replies = Object.fromEntries(
     nodes.map(({ name, http }, index) => [
       `http://${http}/status`,
-      { ...node(index + 1, groupOf(name)), peers: peersOf(name) },
+      { ...node(index + 1, groupOf(name)), peers: peersOf(name), servingMs },
     ]),
   );
   return collectStatus(
@@ -320,6 +321,16 @@ test("a process that has just been started is not shown as cut off", async () =>
     zones.map(({ state }) => state),
     ["up", "up", "up"],
   );
+});
+
+test("after a slow start, the time for connecting counts from when the process began to serve", async () => {
+  const shown = async (servingMs: number) => {
+    const lost = between(["node-2", "node-5"], others);
+    const { zones, brokenLinks = [] } = await collectCut(lost, -20_000, {}, 25_000, servingMs);
+    return [zones[1]?.state, brokenLinks.length];
+  };
+  assert.deepEqual(await shown(500), ["up", 0]);
+  assert.deepEqual(await shown(3_000), ["cut off", 10]);
 });
 
 test("a process that exited unexpectedly is shown with its last error line", async () => {

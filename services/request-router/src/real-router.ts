@@ -141,10 +141,12 @@ function start(
     ...Array.from(args.vpcEndpoints, ([vpcEndpoint, port]) => ({ ...listen, port: +port, vpcEndpoint })),
   ]);
   host.onStop(createShutdown(router, ports, () => host.exit(0)));
+  const servingSince = clock.now();
   const status = (): unknown => ({
     ...routerStatus(router, args, clock.wallNow()),
     ...regions.status(),
     peers: transport.peers(),
+    servingMs: Math.round(clock.now() - servingSince),
   });
   const routes = {
     ...adminRoutes(router, ports, transport, metrics, status),

@@ -126,7 +126,7 @@ function start(host: NodeHost): void {
     };
     host.onStop(shutDown);
     const routes = {
-      ...adminRoutes(node, transport, metrics),
+      ...adminRoutes(node, transport, metrics, clock),
       ...tracer.routes(),
       "GET /events": ({ query }: AdminRequest) => ({ status: 200, json: journal.page(cursorsIn(query)) }),
       "POST /faults": faultsRoute(faults),
@@ -154,7 +154,8 @@ function whenRebuilt(node: StorageNode, clock: Clock, done: () => void): void {
   });
 }
 
-function adminRoutes(node: StorageNode, transport: StreamTransport, metrics: PrometheusMetrics) {
+function adminRoutes(node: StorageNode, transport: StreamTransport, metrics: PrometheusMetrics, clock: Clock) {
+  const servingSince = clock.now();
   const measure = createNodeMetrics(metrics);
   const measureLinks = createLinkMetrics(metrics);
   return {
@@ -162,7 +163,10 @@ function adminRoutes(node: StorageNode, transport: StreamTransport, metrics: Pro
     "GET /readiness": () => new Promise<Readiness>(node.probes.readiness).then(readinessResponse),
     "POST /prepare-stop": () =>
       new Promise<StopPermission>(node.probes.prepareStop).then((json) => ({ status: 200, json })),
-    "GET /status": () => ({ status: 200, json: { ...node.status(), peers: transport.peers() } }),
+    "GET /status": () => ({
+      status: 200,
+      json: { ...node.status(), peers: transport.peers(), servingMs: Math.round(clock.now() - servingSince) },
+    }),
     "GET /heat": ({ query }: AdminRequest) => ({ status: 200, json: node.heat(query.get("table") ?? undefined) }),
     "POST /network": networkRoute(transport),
     "GET /metrics": async ({ query }: AdminRequest) => {

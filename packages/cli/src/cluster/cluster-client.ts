@@ -5,6 +5,7 @@ import type { NodeAction } from "@azimuth/cluster/control/commands.ts";
 import { EventLog, type EventList } from "@azimuth/console/event-log.ts";
 import { EventReader } from "@azimuth/console/event-reader.ts";
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
+import { isResponseFault } from "@azimuth/faults/fault-names.ts";
 import { serializeFault } from "@azimuth/faults/legacy-names.ts";
 import { makeLogin } from "@azimuth/foundation/tls/real-login.ts";
 import { fetchJsonOf } from "@azimuth/local-cluster/local-agent.ts";
@@ -149,7 +150,7 @@ function localClient(
   // Only the console knows the instances of a service, so it gets the faults that may concern one.
   const throughConsole = remoteClient(fetchConsole, cluster.console);
   const concernsService = async ({ kind, target }: { readonly kind: string; readonly target?: string }) =>
-    (isInstanceName(target) || (target !== undefined && (kind === "responses" || kind === "endpoint"))) &&
+    (isInstanceName(target) || (target !== undefined && isResponseFault({ kind }))) &&
     (await readService()) !== undefined;
   return {
     isLocal: true,

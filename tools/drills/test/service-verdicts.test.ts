@@ -92,6 +92,23 @@ test("a killed instance stays in rotation as long as a silent one, at any phase 
   }
 });
 
+test("a health check that a kill has held does not remove the instance after its return", async () => {
+  const balancer = "balancer: { timeout: 5s, unhealthyThreshold: 1 }";
+  const { users } = await runVirtual(drill("{ fault: kill, target: az-2, for: 2s }", "", balancer), shop());
+  const lateRemovals = users.states.filter(
+    ({ state, began }) => state === "unhealthy" && began > users.states[0]!.began + 2_200,
+  );
+  assert.deepEqual(lateRemovals, []);
+});
+
+test("a terminated instance that still passes its health checks stays in rotation, and fails users at its exit", async () => {
+  const step = "{ fault: terminate, target: instance-1, for: 8s }";
+  const { users } = await runVirtual(drill(step), shop(), { exitDelayMs: 3_000 });
+  const removalMs = users.states.find(({ state }) => state === "unhealthy")!.began - users.states[0]!.began;
+  assert.ok(removalMs >= 4_000 && removalMs <= 5_100, `${removalMs}`);
+  assert.ok(users.zones[0]!.failed > 0);
+});
+
 test("a shift, a graceful stop and a restart fail nobody", async () => {
   for (const step of ["shift, for: 5s", "stop, for: 5s", "restart"]) {
     const { outcome, users } = await runVirtual(

@@ -109,6 +109,7 @@ export class Fleet {
         ...deps,
         isOver: () => this.#phase === "closed",
         isLosingPower: (placement) => hasFault([...this.#faults], placement, killKinds),
+        isTerminated: (placement) => hasFault([...this.#faults], placement, ["terminate"]),
       },
       this.#members,
     );

@@ -35,6 +35,7 @@ export interface CheckDeps {
 
 export interface ReadinessDeps extends CheckDeps {
   isLosingPower(instance: Placement): boolean;
+  isTerminated(instance: Placement): boolean;
   /** Whether the instances are being stopped. */
   isOver(): boolean;
 }
@@ -110,15 +111,20 @@ export class Readiness {
   /** Returns undefined if the instance is healthy. */
   async check(name: string, timeoutMs: number): Promise<FailedCheck | undefined> {
     const member = this.#members.find((each) => each.name === name) as Member;
-    const { clock, evidence, isLosingPower } = this.#deps;
+    const { clock, evidence, isLosingPower, isTerminated } = this.#deps;
+    const { placement } = member.instance;
     const timeoutAt = clock.now() + timeoutMs;
     const problem = await this.#probe(member, timeoutMs);
     evidence.noteCheck(name, problem);
-    if (isLosingPower(member.instance.placement)) {
-      // Its process may still respond, but a machine without power is silent, so the check takes its whole timeout.
-      await sleep(clock, timeoutAt - clock.now());
+    if (isLosingPower(placement)) {
+      // Its process may still respond, but a machine without power is silent until the timeout or the fault's end.
+      while (isLosingPower(placement) && clock.now() < timeoutAt) {
+        await sleep(clock, Math.min(pollMs, timeoutAt - clock.now()));
+      }
       return problem ?? down("it is losing power");
     }
+    // Only its responses tell the load balancer that a terminated instance is about to exit.
+    if (isTerminated(placement)) return problem;
     if (!member.instance.isAlive) return problem ?? down("it is shutting down");
     this.#trackFailures(name, problem);
     if (problem?.reason !== "status") this.#refusingSinceByName.delete(name);

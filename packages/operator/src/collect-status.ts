@@ -234,10 +234,11 @@ function peerReport(
     body,
     problem,
   } = response;
-  // A start can take many seconds. Processes before 0.8.0 do not say when theirs ended.
-  const servingMs = numberAt(body, "servingMs") ?? at - (reports.get(name)?.since ?? -Infinity);
+  // The agent knows when a process was spawned or resumed, but only the process knows when its start was over.
+  const runningMs = at - (reports.get(name)?.since ?? -Infinity);
+  const isSettled = Math.min(runningMs, numberAt(body, "servingMs") ?? Infinity) >= settledMs;
   const isReconnecting = (lostMs: number): boolean => absences.explains(name, { at, lostMs });
-  return problem === null ? [{ name, zone, isRouter, isSettled: servingMs >= settledMs, isReconnecting, body }] : [];
+  return problem === null ? [{ name, zone, isRouter, isSettled, isReconnecting, body }] : [];
 }
 
 function processView(

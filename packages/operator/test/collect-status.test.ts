@@ -323,13 +323,14 @@ test("a process that has just been started is not shown as cut off", async () =>
   );
 });
 
-test("after a slow start, the time for connecting counts from when the process began to serve", async () => {
-  const shown = async (servingMs: number) => {
+test("the time for connecting counts from the end of a slow start, or from a resume", async () => {
+  const shown = async (servingMs: number, since = -20_000) => {
     const lost = between(["node-2", "node-5"], others);
-    const { zones, brokenLinks = [] } = await collectCut(lost, -20_000, {}, 25_000, servingMs);
+    const { zones, brokenLinks = [] } = await collectCut(lost, since, {}, 25_000, servingMs);
     return [zones[1]?.state, brokenLinks.length];
   };
   assert.deepEqual(await shown(500), ["up", 0]);
+  assert.deepEqual(await shown(60_000, -500), ["up", 0]);
   assert.deepEqual(await shown(3_000), ["cut off", 10]);
 });
 

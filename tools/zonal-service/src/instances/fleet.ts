@@ -109,7 +109,6 @@ export class Fleet {
         ...deps,
         isOver: () => this.#phase === "closed",
         isLosingPower: (placement) => hasFault([...this.#faults], placement, killKinds),
-        isTerminated: (placement) => hasFault([...this.#faults], placement, ["terminate"]),
       },
       this.#members,
     );

@@ -14,9 +14,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import type { ClusterStatus, ZoneView } from "@azimuth/operator/cluster-status.ts";
+import { freePorts } from "../../scripts/bench/processes.ts";
 import { drillsToTry, runDrill, summaryOf } from "../drills/drill-command.ts";
 import { eventually } from "../wait.ts";
-import { freePort } from "./project.ts";
 
 const root = join(import.meta.dirname, "..", "..");
 const project = "azimuth-check";
@@ -34,7 +34,7 @@ if (missing !== undefined) {
   say(`FAILED ${missing}`);
   process.exit(1);
 }
-const [port, consolePort] = [await freePort(), await freePort()];
+const [port = "", consolePort = ""] = (await freePorts(2)).map(String);
 const endpoint = `http://127.0.0.1:${port}`;
 const environment: NodeJS.ProcessEnv = {
   ...process.env,

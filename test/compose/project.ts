@@ -4,9 +4,9 @@ import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
-import { createServer, type AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { freePorts } from "../../scripts/bench/processes.ts";
 
 /** A whole `drill all` must fit, with repeated scenarios. */
 export const commandLimitMs = 1_200_000;
@@ -28,9 +28,9 @@ export async function withProject(
   for (const program of ["docker", "sleep"]) {
     symlinkSync(execFileSync("sh", ["-c", `command -v ${program}`], { encoding: "utf8" }).trim(), join(bin, program));
   }
-  const ports: Record<string, string> = {};
-  for (const variable of ["AZIMUTH_PORT", "AZIMUTH_CONSOLE_PORT", "AZIMUTH_SHOP_PORT", "API_PORT"])
-    ports[variable] = await freePort();
+  const variables = ["AZIMUTH_PORT", "AZIMUTH_CONSOLE_PORT", "AZIMUTH_SHOP_PORT", "API_PORT"];
+  const free = await freePorts(variables.length);
+  const ports = Object.fromEntries(variables.map((variable, position) => [variable, String(free[position])]));
   const env = { ...process.env, ...ports, COMPOSE_PROJECT_NAME: name, COMPOSE_PROGRESS: "quiet", PATH: bin };
   const execute = async (
     line: string,
@@ -69,12 +69,4 @@ export async function withProject(
     await run(down);
     rmSync(bin, { recursive: true });
   }
-}
-
-export async function freePort(): Promise<string> {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address() as AddressInfo;
-  await once(server.close(), "close");
-  return String(port);
 }

@@ -11,6 +11,7 @@ import {
   realSourceOpener,
 } from "@azimuth/archive/real-buckets.ts";
 import { createFaultyClock } from "@azimuth/faults/faulty-clock.ts";
+import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { AdminRequest } from "@azimuth/foundation/admin-server.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { PrometheusMetrics } from "@azimuth/foundation/metrics.ts";
@@ -141,15 +142,13 @@ function start(
     ...Array.from(args.vpcEndpoints, ([vpcEndpoint, port]) => ({ ...listen, port: +port, vpcEndpoint })),
   ]);
   host.onStop(createShutdown(router, ports, () => host.exit(0)));
-  const servingSince = clock.now();
-  const status = (): unknown => ({
+  const status = (): object => ({
     ...routerStatus(router, args, clock.wallNow()),
     ...regions.status(),
     peers: transport.peers(),
-    servingMs: Math.round(clock.now() - servingSince),
   });
   const routes = {
-    ...adminRoutes(router, ports, transport, metrics, status),
+    ...adminRoutes(router, ports, transport, metrics, clock, status),
     ...recordRoutes(router.recorder),
     ...(router.replication && replicationRoutes(router.replication)),
     ...regions.routes(() => router.isReady()),
@@ -188,8 +187,10 @@ function adminRoutes(
   ports: ClientPorts,
   transport: StreamTransport,
   metrics: PrometheusMetrics,
-  status: () => unknown,
+  clock: Clock,
+  status: () => object,
 ) {
+  const servingSince = clock.now();
   const measureRequests = createSignalMetrics(metrics, router.metrics.totals, router.recorder);
   const measureLinks = createLinkMetrics(metrics);
   return {
@@ -198,7 +199,7 @@ function adminRoutes(
       json: { ready: router.isReady(), state: router.state(), setupPort: ports.setupPort },
     }),
     "GET /readiness": () => readinessResponse(router.readiness()),
-    "GET /status": () => ({ status: 200, json: status() }),
+    "GET /status": () => ({ status: 200, json: { ...status(), servingMs: Math.round(clock.now() - servingSince) } }),
     "GET /capacity": () => ({ status: 200, json: { tables: router.usage(), keys: router.recorder.hotKeys() } }),
     "GET /metrics": async ({ query }: AdminRequest) => {
       measureRequests();

@@ -30,7 +30,8 @@ test("the console of an empty cluster", needsBrowser, async (context) => {
     return group;
   };
   const killed = async () => (await status()).nodes.filter(({ state }) => state === "killed").map(({ name }) => name);
-  const press = (label: string) => page.locator(`#tour-next:has-text("${label}")`).press("Enter");
+  // Unlike a click, a key press does not wait for its element to be visible, and a hidden element cannot receive it.
+  const press = (label: string) => page.press(`#tour-next:has-text("${label}"):visible`, "Enter");
   const caption = () => page.innerText("#tour-caption");
   const messages = () =>
     page
@@ -71,7 +72,7 @@ test("the console of an empty cluster", needsBrowser, async (context) => {
       await page.goto(cluster.console);
       await page.waitForSelector('#drill option[value="load shop"]', { state: "attached" });
       assert.equal(await page.inputValue('#drill [name="what"]'), "load shop", "the first load is selected");
-      await page.press('#tour-banner :text-is("Take the tour")', "Enter");
+      await page.press('#tour-banner :text-is("Take the tour"):visible', "Enter");
       const located = await finish(1);
       assert.match(
         await step("Write an item"),

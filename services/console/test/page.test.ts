@@ -336,7 +336,7 @@ test(
     await page.waitForSelector('#timeline .fault-name:text("az-3 is paused")');
     await page.click("#timeline .fault-name");
     await page.waitForURL(new RegExp(`#requests\\?from=${since}&to=${since + 20_000}$`));
-    await page.focus("#requests-timeline .timeline");
+    await page.focus("#requests-timeline .timeline:visible");
     for (const key of ["ArrowRight", "Shift+ArrowRight", "Shift+ArrowRight", "Enter"]) await page.keyboard.press(key);
     await page.waitForURL(new RegExp(`#requests\\?from=${since + 1_000}&to=${since + 4_000}$`));
     assert.deepEqual(errors, []);
@@ -480,7 +480,7 @@ test("after Start the focus goes to Heal and check, as soon as that is there", n
     phase = "preparing";
     await route.fulfill({ json: {} });
   });
-  await page.focus("#drill .start button");
+  await page.focus("#drill .start button:enabled");
   await page.keyboard.press("Enter");
   await page.waitForSelector('#drill [data-key="stop"]');
   phase = "steady";

@@ -92,7 +92,7 @@ test("saved reports of fc38cde0 are compared, without a winner for single runs o
   assert.equal(status, 0, output);
   assert.match(output, /^The drills differ in their faults\.\nComparison: No winner\. .* copies has 1\./m);
   assert.match(output, /^calls' p99 latency +[\d.]+ m?s +[\d.]+ m?s$.*^write capacity units +- +-$/ms);
-  assert.deepEqual(readdirSync(at("drill-reports")), ["comparison.html", "comparison.json"]);
+  assert.deepEqual(readdirSync(at("drill-reports")), [".azimuth", "comparison.html", "comparison.json"]);
 });
 
 test("the answer and the winner of real runs agree, in one report", () => {

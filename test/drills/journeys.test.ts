@@ -46,7 +46,7 @@ assertions: [findings: 0, lost: 0]`,
   // A drill that has no verdict because of the machine shows nothing about the service, so it is run once more.
   const { code, output, verdict } = first.verdict?.limitedBy === "machine" ? await run() : first;
   const users = verdict?.users ?? assert.fail(output);
-  for (const name of readdirSync(join(folder, "drill-reports"))) {
+  for (const name of readdirSync(join(folder, "drill-reports")).filter((each) => each !== ".azimuth")) {
     const bytes = readFileSync(join(folder, "drill-reports", name));
     const report = `${output}${String(name.endsWith(".gz") ? gunzipSync(bytes) : bytes)}`;
     assert.equal(/.{0,80}(secret-[\da-f]{8}|[A-Z][a-z]{13}\d!)/.exec(report)?.[0], undefined, name);

@@ -162,5 +162,8 @@ steps: [{ fault: endpoint, target: az-1, effect: unavailable, for: 1s }]\nassert
   ) as Limit;
   // The shop's circuit breaker prolongs the outage by up to half a second.
   assert.ok(outcome === "found" && (lastPass ?? 0) < 1_700 && (firstFailure ?? 0) > 700, stdout);
-  assert.equal(readdirSync(join(folder, "drill-reports/gray-limit")).length, 3 * runs.length);
+  assert.equal(
+    readdirSync(join(folder, "drill-reports/gray-limit")).filter((name) => name !== ".azimuth").length,
+    3 * runs.length,
+  );
 });

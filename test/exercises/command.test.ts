@@ -25,7 +25,10 @@ test("new overwrites nothing, and bad input gets a sentence that names the cause
   const { folder, exercise } = studentFolder(context);
   assert.equal((await exercise("new", "lease", "--language", "other")).code, 0);
   assert.match(readFileSync(join(folder, "lease", "TASK.md"), "utf8"), /^# Lease with fencing[^]*\n## The protocol\n/);
-  assert.match((await exercise("new", "lease")).output, /TASK\.md already exists, so nothing was written/);
+  assert.match(
+    (await exercise("new", "lease")).output,
+    /TASK\.md already exists: to begin again, rename the folder lease/,
+  );
   assert.ok(!existsSync(join(folder, "lease", "main.py")));
   assert.match((await exercise("new", "leas")).output, /There is no exercise leas; the exercises are bulk-import, /);
   const { code, output } = await exercise("check", "lease");

@@ -43,7 +43,7 @@ function write(name: string, content: string | Buffer): string {
 }
 
 async function itemsOf(table: string): Promise<unknown[]> {
-  await azimuth("export", table, "items.json");
+  await azimuth("export", table, "items.json", "--force");
   const items = JSON.parse(readFileSync(join(folder, "items.json"), "utf8")) as { readonly Artist: string }[];
   return items.toSorted((left, right) => order.indexOf(left.Artist) - order.indexOf(right.Artist));
 }

@@ -154,6 +154,7 @@ test("export and import name a table and a file, each in its order", () => {
   assert.deepEqual(parse("export Music out.csv --separator ; --decimal ,"), {
     ...common,
     kind: "export-table",
+    force: false,
     table: "Music",
     file: "out.csv",
     separator: ";",

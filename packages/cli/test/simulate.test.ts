@@ -26,6 +26,7 @@ test("the figures depend neither on the number of workers nor on how the file wa
   assert.equal(alone.status, 0, alone.stderr);
   assert.match(alone.stdout, /^5ms .*\n\n.*\nNo acknowledged write was lost: 4 runs/m);
   assert.deepEqual(readdirSync(join(cwd, "drill-reports")), [
+    ".azimuth",
     "short.csv",
     "short.html",
     "short.json",

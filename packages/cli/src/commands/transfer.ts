@@ -23,7 +23,7 @@ export const exportTable = defineCommand({
     { name: "TABLE", description: "The table to read" },
     { name: "FILE", description: "A .csv, .jsonl or .json file, optionally with .gz or .zst; - is standard output" },
   ],
-  flags: fileFlags,
+  flags: { force: { description: "Replace FILE if it exists" }, ...fileFlags },
   examples: [
     ["azimuth export Music music.csv", "Write a CSV file"],
     ["azimuth export Music music.jsonl.gz", "Write compressed JSON lines"],
@@ -33,7 +33,7 @@ export const exportTable = defineCommand({
     if (options.decimalMark === "," && (options.separator ?? ",") === ",") {
       throw new UsageError("--decimal , needs another separator: --separator ';'");
     }
-    return { kind: "export-table", table, file, ...options };
+    return { kind: "export-table", table, file, force: flags.force === true, ...options };
   },
   run: runTransfer,
 });
@@ -98,7 +98,9 @@ export const replicate = defineCommand({
   run: async (context, input) => (await import("../transfer/replicate-table.ts")).replicateTable(context, input),
 });
 
-function parseFileOptions(flags: FlagValues<typeof fileFlags>): Omit<ExportCommand, "kind" | "table" | "file"> {
+function parseFileOptions(
+  flags: FlagValues<typeof fileFlags>,
+): Omit<ExportCommand, "force" | "kind" | "table" | "file"> {
   const format = formats.find((each) => each === flags.format);
   if (format !== flags.format) throw new UsageError(`--format is one of ${formats.join(", ")}, not ${flags.format}`);
   const separator = flags.separator?.replace(/^(\\t|tab)$/, "\t");

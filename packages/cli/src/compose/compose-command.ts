@@ -1,8 +1,14 @@
 // Runs `azimuth compose`: checks the request against the user's project, writes the override file and the placement,
 // and says what it has chosen and what to run next.
-import { existsSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { parseMessage } from "@azimuth/drills/spec/file/request-fields.ts";
+import {
+  checkOutput,
+  entryAt,
+  OutputError,
+  writeOutput,
+  type Output,
+} from "@azimuth/foundation/disk/real-own-files.ts";
 import { fileBytesMax } from "@azimuth/foundation/real-input-file.ts";
 import { shellWord } from "@azimuth/harness/programs/program.ts";
 import { readTableFiles } from "@azimuth/harness/tables/real-table-files.ts";
@@ -58,12 +64,15 @@ export async function writeOverride(context: CommandContext, command: ComposeCom
   const written = slashed(relative(folder, output));
   const own = project.files.find((file) => resolve(folder, file) === output);
   if (own !== undefined) throw new CommandError(`--output must not be ${own} itself.`);
-  if (existsSync(output) && !command.force) throw new CommandError(`${written} already exists; --force replaces it.`);
+  const replaces = command.force ? "anything" : "nothing";
+  const override: Output = { path: output, replaces, shown: written, remedy: "--force replaces it" };
+  checkOutput(override);
   checkServiceOptions(command);
   const { front, emulator, active, profiles } = findRoles(project, command);
   const file = slashed(join(dirname(written), basename(written).replace(/(\.ya?ml)?$/, ".zones.yaml")));
   const text = readOptional(resolve(folder, file), fileBytesMax.zones);
   const edited = readEditedPlacement(text, file);
+  const proposal = edited === undefined ? placementOutput(resolve(folder, file), file) : undefined;
   const others = active.filter((each) => each !== front && each !== emulator?.service);
   const placement = placeServices(project, { ...command, front, active, others, emulator, edited, file, text });
   const compose = [
@@ -93,8 +102,8 @@ export async function writeOverride(context: CommandContext, command: ComposeCom
   const header =
     `This file runs ${front.name} of ${basename(project.files[0] ?? "")} in three zones. ` +
     `\`azimuth compose\` wrote it, and you may edit it.\n\n${next}\n${stop.trimEnd()}`;
-  write(folder, written, overrideText(header, planned));
-  if (edited === undefined) write(folder, file, placementText(placement.proposalByName));
+  write(override, overrideText(header, planned));
+  if (proposal !== undefined) write(proposal, placementText(placement.proposalByName));
   const choices = choicesOf(request, placement)
     .map((line) => `  ${line}\n`)
     .join("");
@@ -194,13 +203,20 @@ function checkNames({ project: { services, files }, programs }: OverrideRequest,
   if (taken !== undefined) throw new CommandError(`${files[0]} has a service ${taken}, and Azimuth needs that name.`);
 }
 
-function write(folder: string, file: string, text: string): void {
+/** An existing file is an unedited placement, whose first line has the checksum of the rest. */
+function placementOutput(path: string, shown: string): Output {
+  const output: Output = { path, replaces: entryAt(path)?.isFile() ? "anything" : "nothing", shown };
+  checkOutput(output);
+  return output;
+}
+
+function write(output: Output, text: string): void {
   try {
-    writeFileSync(resolve(folder, file), text);
+    writeOutput(output, text);
   } catch (error) {
+    if (!(error instanceof OutputError)) throw error;
     throw new CommandError(
-      `${file} cannot be written (${(error as NodeJS.ErrnoException).code}). ` +
-        "With `docker run`, add `--user 0`; the file then gets the owner of its folder.",
+      `${error.message} With \`docker run\`, add \`--user 0\`; the file then gets the owner of its folder.`,
     );
   }
 }

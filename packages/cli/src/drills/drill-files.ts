@@ -1,11 +1,12 @@
 // Finds and reads the drill (a chaos experiment in a YAML file) that `azimuth drill run` names: a file of the user's,
 // or a built-in drill. It also lists the built-in drills and writes the template for `azimuth drill new`.
-import { existsSync, readdirSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { assertionsForScenarios } from "@azimuth/drills/spec/file-assertions.ts";
 import { callsScenario, callsTitle, fillIn, type Scenario } from "@azimuth/drills/spec/scenarios.ts";
 import type { Drill } from "@azimuth/drills/spec/drill.ts";
 import { readDrillFile } from "@azimuth/drills/spec/file/drill-file.ts";
+import { writeOutput } from "@azimuth/foundation/disk/real-own-files.ts";
 import { withLineFeeds } from "@azimuth/runs/file/white-space.ts";
 import { TemplateError } from "@azimuth/drills/spec/fis/template.ts";
 import { readFisTemplate, type TemplateOptions } from "@azimuth/drills/spec/fis/template-drill.ts";
@@ -155,10 +156,14 @@ export function observingDrill(texts: readonly string[], hasService = false): Dr
 /** Writes the template for a new drill, and returns the file's name. */
 export function writeNewDrill(folder: string, name: string): string {
   const file = /\.ya?ml$/.test(name) ? name : `${name}${extension}`;
-  const path = resolve(folder, file);
-  if (existsSync(path)) throw new CommandError(`${file} already exists.`);
   const title = basename(file).replace(/\.ya?ml$/, "");
-  writeFileSync(path, template.replace("NAME", JSON.stringify(title)));
+  const output = {
+    path: resolve(folder, file),
+    replaces: "nothing",
+    shown: file,
+    remedy: "choose another name",
+  } as const;
+  writeOutput(output, template.replace("NAME", JSON.stringify(title)));
   return file;
 }
 

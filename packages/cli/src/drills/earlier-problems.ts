@@ -1,6 +1,5 @@
 // Reads the problems of the last `azimuth drill all` from its report, so that --recheck and --accept can name one by
 // its number, and keeps the file of accepted problems.
-import { writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import type { AllResult } from "@azimuth/drills/judge/all/all-result.ts";
 import type { Recheck } from "@azimuth/drills/judge/all/recheck.ts";
@@ -16,6 +15,7 @@ import {
 } from "@azimuth/problems/accepted-file.ts";
 import { placeText } from "@azimuth/problems/problem.ts";
 import { CommandError } from "../command-error.ts";
+import { writeAcceptedFile } from "../accepted-file.ts";
 import type { CommandContext } from "../context.ts";
 import { reportsDefault } from "./report-files.ts";
 
@@ -83,11 +83,7 @@ export function accept(context: CommandContext, problems: readonly ListedProblem
     })),
   );
   const text = acceptedText(readAccepted(context, file), "drill all", entries, false);
-  try {
-    writeFileSync(resolve(context.invocation.folder, file), text);
-  } catch (error) {
-    throw new CommandError(`${file} cannot be written: ${(error as Error).message}.`);
-  }
+  writeAcceptedFile(resolve(context.invocation.folder, file), text);
   for (const { number, title } of problems) {
     context.print(`${file} now accepts problem ${number}: ${visible(title)}.\n`);
   }

@@ -1,6 +1,6 @@
 // Reads and writes the files of `azimuth drill record`. The commands in the written drill come from the command line or
 // from --service-from, and never from the recording.
-import { accessSync, constants, existsSync, mkdtempSync, statSync, writeFileSync } from "node:fs";
+import { accessSync, constants, mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, parse as parsePath, relative, resolve } from "node:path";
 import { excessOfYaml } from "@azimuth/runs/file/yaml-limits.ts";
@@ -10,11 +10,11 @@ import { drillText, type DrillHead } from "@azimuth/drills/run/record/journey-te
 import type { Recorded } from "@azimuth/drills/run/record/recording.ts";
 import { describeCredential } from "@azimuth/drills/run/record/rehearsal-report.ts";
 import { remainingSteps, type Draft } from "@azimuth/drills/run/record/steps.ts";
+import { checkOutput, entryAt, explained, writeOutput } from "@azimuth/foundation/disk/real-own-files.ts";
 import { fileBytesMax } from "@azimuth/foundation/real-input-file.ts";
 import { startupMsDefault, type ServiceSpec } from "@azimuth/zonal-service/spec.ts";
 import { stringsIn } from "@azimuth/zonal-service/traffic/json.ts";
 import { parse as parseYaml } from "yaml";
-import { CommandError } from "../command-error.ts";
 import type { CommandContext } from "../context.ts";
 import { readTextFile } from "../read-file.ts";
 import type { RunAll } from "./run-all.ts";
@@ -35,16 +35,21 @@ export interface Output {
 
 type Fields = Readonly<Record<string, object | undefined>>;
 
-/** Throws a CommandError if the file cannot or must not be written. */
+/** Throws an OutputError if the file cannot or must not be written. */
 export async function openOutput(context: CommandContext, command: RecordDrill, service: ServiceSpec): Promise<Output> {
   const [{ file, force, serviceFrom }, { folder }] = [command, context.invocation];
   const path = resolve(folder, file);
-  let mayOverwrite = existsSync(path);
-  if (mayOverwrite && statSync(path).isDirectory()) throw new CommandError(`${file} is a folder.`);
-  if (mayOverwrite && !force && !/^y/i.test((await context.ask?.(`Overwrite ${file}? [y/N] `)) ?? "")) {
-    throw new CommandError(`${file} already exists: name another file, or give --force.`);
-  }
-  tryWriting(file, () => accessSync(mayOverwrite ? path : dirname(path), constants.W_OK));
+  const isAsked = !force && entryAt(path)?.isDirectory() === false;
+  let mayOverwrite = force || (isAsked && /^y/i.test((await context.ask?.(`Overwrite ${file}? [y/N] `)) ?? ""));
+  const output = () =>
+    ({
+      path,
+      replaces: mayOverwrite ? "anything" : "nothing",
+      shown: file,
+      remedy: "name another file, or give --force",
+    }) as const;
+  checkOutput(output());
+  explained(output(), () => accessSync(dirname(path), constants.W_OK));
   const base =
     serviceFrom === undefined
       ? {}
@@ -66,7 +71,7 @@ export async function openOutput(context: CommandContext, command: RecordDrill, 
         const whole = `# \`azimuth drill record\` wrote this file. ${remark}\n${text}`;
         last.omission = isRehearsed ? excessOfYaml(whole) : undefined;
         if (last.omission !== undefined) continue;
-        tryWriting(file, () => writeFileSync(path, whole, { flag: mayOverwrite ? "w" : "wx" }));
+        writeOutput(output(), whole);
         mayOverwrite = true;
         return new Map([
           ...secrets.descriptionByVariable,
@@ -133,15 +138,5 @@ export function keepRecording(
   } catch (error) {
     // An exception would hide the reason why the rehearsal failed.
     warn(`The recording could not be kept: ${(error as Error).message}.`);
-  }
-}
-
-function tryWriting(file: string, work: () => void): void {
-  try {
-    work();
-  } catch (error) {
-    const { code, message } = error as NodeJS.ErrnoException;
-    const cause = code === "ENOENT" ? "its folder is missing" : (code ?? message);
-    throw new CommandError(`${file} cannot be written: ${cause}.`);
   }
 }

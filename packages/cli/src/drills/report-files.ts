@@ -1,19 +1,31 @@
-// Names and writes the report files of drills and of their comparisons.
-import { appendFileSync, existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { dirname, resolve } from "node:path";
+// Names and writes the report files of drills, comparisons and experiments. A report replaces only an earlier report.
+import { existsSync, readdirSync, statSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
 import { gzipSync } from "node:zlib";
 import type { Comparison } from "@azimuth/drills/judge/compare/comparison.ts";
 import type { DrillVerdict } from "@azimuth/drills/judge/drill-verdict.ts";
 import { verdictJson } from "@azimuth/drills/report/legacy-names.ts";
 import { reportHtml } from "@azimuth/drills/report/report-html.ts";
 import { reportJunit } from "@azimuth/drills/report/report-junit.ts";
-import { CommandError } from "../command-error.ts";
+import {
+  checkOutput,
+  explained,
+  isGenerated,
+  removeGenerated,
+  renameGenerated,
+  writeOutput,
+  type Output,
+} from "@azimuth/foundation/disk/real-own-files.ts";
+import { makeFolders } from "@azimuth/foundation/real-folders.ts";
 import type { CommandContext } from "../context.ts";
 
 export const reportsDefault = "drill-reports";
 export const historyExtension = "history.gz";
 /** A history is compressed in parts of about this many characters. */
 const historyPartLength = 4 << 20;
+/** The files that both a real and a simulated run may write. */
+const sharedExtensions = ["html", "json", "csv", "series.csv", "check.csv", "requests.csv"];
+const extensions = [...sharedExtensions, "xml", "sarif", historyExtension];
 
 export const exitCodes: Readonly<Record<DrillVerdict["outcome"], number>> = { passed: 0, failed: 1, none: 2 };
 
@@ -34,14 +46,17 @@ export function writeReports(path: string, verdict: DrillVerdict): string {
 
 /** `path` has no extension. */
 export function writeHistory(path: string, lines: Iterable<string>): void {
+  writeParts(`${path}.${historyExtension}`, compressed(lines));
+}
+
+function* compressed(lines: Iterable<string>): Generator<Uint8Array> {
   let part = "";
-  const flush = (): void => {
-    writing(() => appendFileSync(`${path}.${historyExtension}`, gzipSync(part, { level: 1 })));
+  for (const line of lines) {
+    if ((part += `${line}\n`).length < historyPartLength) continue;
+    yield gzipSync(part, { level: 1 });
     part = "";
-  };
-  writeFiles(path, { [historyExtension]: "" });
-  for (const line of lines) if ((part += `${line}\n`).length >= historyPartLength) flush();
-  flush();
+  }
+  yield gzipSync(part, { level: 1 });
 }
 
 /** Writes the HTML and JSON reports, and returns the path of the first. `path` has no extension. */
@@ -53,28 +68,58 @@ export function writeComparison(path: string, comparison: Comparison, html: stri
 /** Renames the reports at `path` if the other engine has written them, because both use the name of the file. */
 export function keepOtherReports({ warn, invocation }: CommandContext, path: string, own: "real" | "simulated"): void {
   const earlier = existsSync(`${path}.series.csv`) ? "simulated" : "real";
-  if (earlier === own || !existsSync(`${path}.html`)) return;
-  for (const extension of ["html", "json", "csv", "series.csv", "check.csv", "requests.csv"]) {
+  if (earlier === own || !isGenerated(`${path}.html`)) return;
+  for (const extension of sharedExtensions) {
     const [from, to] = [`${path}.${extension}`, `${path}.${earlier}.${extension}`];
-    writing(() => (existsSync(from) ? renameSync(from, to) : rmSync(to, { force: true })));
+    if (isGenerated(from)) renameGenerated(from, reportAt(to));
+    else removeGenerated(to);
   }
   warn(`The report of the ${earlier} runs is now ${invocation.shown(`${path}.${earlier}.html`)}.`);
 }
 
 /** Creates the folder of `path`, and writes a file for each extension. */
 export function writeFiles(path: string, textByExtension: Readonly<Record<string, string>>): void {
-  writing(() => {
-    mkdirSync(dirname(path), { recursive: true });
-    for (const [extension, text] of Object.entries(textByExtension)) writeFileSync(`${path}.${extension}`, text);
-  });
+  const files = Object.entries(textByExtension).map(([extension, text]) => [`${path}.${extension}`, text] as const);
+  for (const [file] of files) checkOutput(reportAt(file));
+  for (const [file, text] of files) writeParts(file, [text]);
 }
 
-function writing(work: () => void): void {
-  try {
-    work();
-  } catch (error) {
-    throw new CommandError(`The reports cannot be written: ${(error as Error).message}.`);
+/** Writes one report file. `path` has its extension. */
+export function writeParts(path: string, parts: Iterable<string | Uint8Array>): void {
+  writeOutput(reportAt(path), parts);
+}
+
+/**
+ * Creates the folder of `path`, and throws before a run if its reports could not be written after it. `path` has no
+ * extension. With `hasRuns` it is also the folder for the reports of single runs.
+ */
+export function reserveReports(path: string, { hasRuns = false } = {}): void {
+  const folder = hasRuns ? path : dirname(path);
+  explained({ path: folder, shown: "The reports" }, () => makeFolders(folder));
+  for (const engine of ["", ".real", ".simulated"]) {
+    for (const extension of extensions) checkOutput(reportAt(`${path}${engine}.${extension}`));
   }
+  if (!hasRuns) return;
+  const variants = readdirSync(path, { withFileTypes: true }).filter((entry) => entry.isDirectory());
+  for (const each of [path, ...variants.map(({ name }) => join(path, name))]) {
+    for (const file of reportsIn(each)) checkOutput(reportAt(file));
+  }
+}
+
+/** Deletes the reports of earlier runs in a folder, which would be taken for those of the next ones. */
+export function removeEarlierRuns(folder: string): void {
+  for (const file of reportsIn(folder)) removeGenerated(file);
+}
+
+function reportsIn(folder: string): readonly string[] {
+  if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true) return [];
+  return readdirSync(folder)
+    .filter((name) => !name.startsWith(".") && extensions.some((extension) => name.endsWith(`.${extension}`)))
+    .map((name) => join(folder, name));
+}
+
+function reportAt(path: string): Output {
+  return { path, replaces: "generated", remedy: "move or delete it, or name another folder with --reports" };
 }
 
 function indented(report: object): string {

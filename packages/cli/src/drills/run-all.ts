@@ -1,6 +1,5 @@
 // Runs `azimuth drill all`: prints a row of the table as each scenario ends, then what was not tested and the problems,
 // and writes one report for all scenarios beside those of each. Ctrl-C ends the run with a report.
-import { rmSync } from "node:fs";
 import { basename, join, relative, resolve } from "node:path";
 import { allHtml } from "@azimuth/drills/report/all/all-html.ts";
 import { allJson, allJunit, allSarif } from "@azimuth/drills/report/all/all-reports.ts";
@@ -37,7 +36,15 @@ import { onSomeCluster, inMemory } from "./choose-cluster.ts";
 import { findServiceDrill, readScenario } from "./drill-files.ts";
 import { accept, findEarlier, problemFilterOf, readAccepted, type ProblemFilter } from "./earlier-problems.ts";
 import { ScenarioPublisher } from "./publish-scenarios.ts";
-import { exitCodes, reportsFolder, writeFiles, writeHistory, writeReports } from "./report-files.ts";
+import {
+  exitCodes,
+  removeEarlierRuns,
+  reportsFolder,
+  reserveReports,
+  writeFiles,
+  writeHistory,
+  writeReports,
+} from "./report-files.ts";
 import { inComposeProject, runOnce, withCommandLine, type OpenedCluster, type RunDrill } from "./run-drill.ts";
 
 export interface RunAll extends RunDrill {
@@ -76,6 +83,7 @@ export async function runAll(context: CommandContext, given: RunAll): Promise<nu
     return 0;
   }
   const plan = planAll(context, inMemory(await inComposeProject(context, given)));
+  reserveReports(plan.path, { hasRuns: true });
   const replacement = (cluster: OpenedCluster) => runAndReport(context, cluster, plan);
   return onSomeCluster(context, plan.drill, plan.command, (own) => runOnce(context, plan.drill, own, { replacement }));
 }
@@ -105,9 +113,7 @@ function planAll(context: CommandContext, command: RunAll): Plan {
 async function runAndReport(context: CommandContext, { deps, console }: OpenedCluster, plan: Plan): Promise<number> {
   const { command, drill, chosen, recheck, path, isAccepted, isKnown } = plan;
   const { print } = context;
-  // The reports of an earlier run would be taken for this one's.
-  if (command.only.length === 0) rmSync(path, { recursive: true, force: true });
-  writeFiles(join(path, "all"), {});
+  if (command.only.length === 0) removeEarlierRuns(path);
   const [seed, began] = [command.seed ?? deps.random.integer(randomSeeds), deps.clock.wallNow()];
   const done: ScenarioResult[] = [];
   let [current, secrets, isInterrupted] = [undefined as RunningDrill | CallsRun | undefined, new Secrets(), false];

@@ -29,7 +29,15 @@ import { onSomeCluster } from "./choose-cluster.ts";
 import { comparedResults, comparisonHtml } from "./comparison-report.ts";
 import { comparisonText } from "./comparison-text.ts";
 import { findDrill } from "./drill-files.ts";
-import { exitCodes, fileNameOf, keepOtherReports, reportsFolder, writeComparison, writeFiles } from "./report-files.ts";
+import {
+  exitCodes,
+  fileNameOf,
+  keepOtherReports,
+  reportsFolder,
+  reserveReports,
+  writeComparison,
+  writeFiles,
+} from "./report-files.ts";
 import { inComposeProject, runOnce, withCommandLine, type RunDrill } from "./run-drill.ts";
 import { runSweep, type SweepPoint } from "./run-sweep.ts";
 
@@ -71,8 +79,7 @@ export async function runComparison(
   const repeat = repeatOf(drill);
   const reports = reportsFolder(context, command.reports);
   const path = join(reports, fileNameOf(drill.name));
-  // A folder that cannot be created is reported before the runs.
-  writeFiles(path, {});
+  reserveReports(path, { hasRuns: true });
   const finished: AnyRun[] = [];
   const onRun = (run: AnyRun, verdict: DrillVerdict): void => {
     // The comparison lists the notes.

@@ -31,6 +31,7 @@ import {
   fileNameOf,
   keepOtherReports,
   reportsFolder,
+  reserveReports,
   writeFiles,
   writeHistory,
   writeReports,
@@ -157,6 +158,9 @@ export async function runOnce(
     context.warn(`The drill has a service, so ${commandText(command.run)} is not run.`);
   }
   for (const program of programsOf(drill)) checkProgram(context, program, isolationOf(drill, command).allowAws);
+  if (given.report === undefined && given.replacement === undefined) {
+    reserveReports(join(reportsFolder(context, command.reports), fileNameOf(secrets.removeFrom(drill.name))));
+  }
   const { deps, console } = await openDeps(context, command);
   const name = given.replacement ? "a drill of a service" : `the drill "${secrets.removeFrom(drill.name)}"`;
   const claim = await Claim.take(deps, `${name} in ${console.drillId === undefined ? "a terminal" : "the console"}`);

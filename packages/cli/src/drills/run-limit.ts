@@ -35,9 +35,16 @@ import type { CommandContext } from "../context.ts";
 import { withRegionsFor } from "../launcher/drill-regions.ts";
 import { textTable } from "../text-table.ts";
 import { findDrill } from "./drill-files.ts";
-import { fileNameOf, reportsFolder, writeFiles, writeReports } from "./report-files.ts";
+import {
+  fileNameOf,
+  reportsFolder,
+  removeEarlierRuns,
+  reserveReports,
+  writeFiles,
+  writeReports,
+} from "./report-files.ts";
 import { inComposeProject, withCommandLine, type RunDrill } from "./run-drill.ts";
-import { removeEarlierRuns, runSeries } from "./run-series.ts";
+import { runSeries } from "./run-series.ts";
 
 export interface FindLimit extends RunDrill {
   /** The text of --vary. */
@@ -66,7 +73,7 @@ export async function findLimit(context: CommandContext, given: FindLimit): Prom
   const seed = drill.seed ?? createRealRandom().integer(randomSeeds);
   const name = `${fileNameOf(drill.name)}-limit`;
   const path = join(reportsFolder(context, command.reports), name);
-  writeFiles(path, {});
+  reserveReports(path, { hasRuns: true });
   const place =
     drill.service?.compose === undefined ? "with a temporary cluster for each run" : "on the Compose cluster";
   context.print(`Varying ${varied.name}, ${place}. Seed: ${seed}\n`);

@@ -2,8 +2,6 @@
 // a limit. The containers of a Compose service know only their own cluster, so its runs share that cluster and its
 // data. Each of those starts the instances anew, and has a seed of its own, so that it cannot verify the writes of
 // another. Ctrl-C ends the current run, and with it the series.
-import { existsSync, readdirSync, rmSync } from "node:fs";
-import { join } from "node:path";
 import type { Drill } from "@azimuth/drills/spec/drill.ts";
 import type { DrillVerdict } from "@azimuth/drills/judge/drill-verdict.ts";
 import { secretsOf } from "@azimuth/drills/evidence/conceal.ts";
@@ -94,13 +92,6 @@ export async function runSeries<Result>(
   } finally {
     clusters.close();
     removeHandlers();
-  }
-}
-
-/** Deletes the reports of an earlier series, which `drill compare` would take for further runs. */
-export function removeEarlierRuns(folder: string): void {
-  for (const file of existsSync(folder) ? readdirSync(folder) : []) {
-    if (/^run-\d+\.(html|json|xml|requests\.csv)$/.test(file)) rmSync(join(folder, file));
   }
 }
 

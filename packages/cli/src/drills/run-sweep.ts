@@ -13,9 +13,9 @@ import { measuredOf } from "@azimuth/runs/measures/measure-record.ts";
 import { planRuns, type PlannedRun } from "@azimuth/runs/sweep/plan-runs.ts";
 import type { CommandContext } from "../context.ts";
 import { withRegionsFor } from "../launcher/drill-regions.ts";
-import { writeFiles, writeReports } from "./report-files.ts";
+import { removeEarlierRuns, writeFiles, writeReports } from "./report-files.ts";
 import type { RunDrill } from "./run-drill.ts";
-import { removeEarlierRuns, runSeries, type RunNext } from "./run-series.ts";
+import { runSeries, type RunNext } from "./run-series.ts";
 
 export interface RealSweep {
   readonly points: readonly SweepPoint[];

@@ -1,10 +1,10 @@
 // Runs `azimuth exercise check`: finds the student's program, prints the result of each scenario as the grader reaches
 // it, and writes the JUnit report.
 import { spawnSync } from "node:child_process";
-import { basename, join, resolve } from "node:path";
+import { basename, join } from "node:path";
 import { gradeJunit, gradeText, resultText } from "@azimuth/explore/exercises/grade-report.ts";
 import { grade } from "@azimuth/explore/exercises/grade.ts";
-import { ExploreError } from "@azimuth/explore/explore-error.ts";
+import { checkOutput, writeOutput } from "@azimuth/foundation/disk/real-own-files.ts";
 import { exerciseNames, type ExerciseName } from "@azimuth/harness/exercise-catalog.ts";
 import { commandText, type CommandLine, type ProgramSpec } from "@azimuth/harness/programs/program.ts";
 import { Ending } from "@azimuth/harness/sleep.ts";
@@ -14,6 +14,7 @@ import { realExploreDeps } from "../explore/real-explore-deps.ts";
 import { checkProgram } from "../launcher/guarded-program.ts";
 import { onInterrupt } from "../terminal/on-interrupt.ts";
 import { extensions, findStudentFolder } from "./exercise-files.ts";
+import { reportOutput } from "./report-output.ts";
 import { realGradeDeps } from "./grade-deps.ts";
 
 export interface CheckExercise {
@@ -38,6 +39,8 @@ export async function checkExercise(context: CommandContext, check: CheckExercis
   const program =
     check.command === undefined ? findProgram(context, name) : { command: check.command, folder, environment };
   checkProgram(context, program.command, false);
+  const report = reportOutput(invocation, check.junit ?? join("exercise-reports", `${name}.xml`), "--junit");
+  checkOutput(report);
   print(`Checking ${name}: ${commandText(program.command)}\n`);
   const [real, stopping] = [realExploreDeps(environment), new Ending()];
   const removeHandlers = onInterrupt(() => stopping.end());
@@ -50,13 +53,8 @@ export async function checkExercise(context: CommandContext, check: CheckExercis
   for (const each of result.results) if (each.kind === "skipped") print(resultText(each, colour));
   if (result.error !== undefined) warn(result.error);
   print(gradeText(result));
-  const report = resolve(folder, check.junit ?? join("exercise-reports", `${name}.xml`));
-  try {
-    real.writeFile(report, gradeJunit(result));
-  } catch (error) {
-    throw error instanceof ExploreError ? new CommandError(error.message) : error;
-  }
-  print(`Report: ${invocation.shown(report)}\n`);
+  writeOutput(report, gradeJunit(result));
+  print(`Report: ${report.shown}\n`);
   return exitCodes[result.outcome];
 }
 

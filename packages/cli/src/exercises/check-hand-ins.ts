@@ -2,8 +2,9 @@
 // finds and checks the files in a process of its own; this file prints their grades and writes the reports.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync, statSync, writeFileSync } from "node:fs";
-import { basename, dirname, join, resolve } from "node:path";
+import { statSync } from "node:fs";
+import { basename, join, resolve } from "node:path";
+import { checkOutput, writeOutput } from "@azimuth/foundation/disk/real-own-files.ts";
 import { visible } from "@azimuth/harness/data/item.ts";
 import { exerciseNames } from "@azimuth/harness/exercise-catalog.ts";
 import type { ChallengeReview, GradedFile, GradeRequest, ReviewRequest } from "@azimuth/harness/hand-in-grade.ts";
@@ -11,6 +12,7 @@ import { programArguments } from "@azimuth/local-cluster/installation.ts";
 import { CommandError } from "../command-error.ts";
 import type { CommandContext } from "../context.ts";
 import { gradesCsv, handInJunit, handInText, summaryText } from "./hand-in-reports.ts";
+import { reportOutput } from "./report-output.ts";
 
 export interface CheckHandIns extends GradeRequest {
   readonly junit: string | undefined;
@@ -30,6 +32,10 @@ export async function checkHandIns(context: CommandContext, check: CheckHandIns)
         `the exercises are ${exerciseNames.join(", ")}.`,
     );
   }
+  const junit = reportOutput(invocation, check.junit ?? join(reports, `${basename(path, ".json")}.xml`), "--junit");
+  const csv = reportOutput(invocation, check.csv ?? join(reports, "grades.csv"), "--csv");
+  checkOutput(junit);
+  if (isFolder || check.csv !== undefined) checkOutput(csv);
   const [began, graded]: [number, GradedFile[]] = [now(), []];
   const isAlone = ({ file }: GradedFile): boolean => !isFolder && file === basename(path);
   const challengeFiles = check.challengeFiles.map((file) => resolve(invocation.folder, file));
@@ -40,19 +46,12 @@ export async function checkHandIns(context: CommandContext, check: CheckHandIns)
   if (graded.every(({ grade }) => grade.kind === "skipped")) {
     throw new CommandError(`${invocation.shown(path)} has no hand-in files.`);
   }
-  const write = (label: string, file: string, text: string): void => {
-    const target = resolve(invocation.folder, file);
-    try {
-      mkdirSync(dirname(target), { recursive: true });
-      writeFileSync(target, text);
-    } catch (error) {
-      throw new CommandError(`${invocation.shown(target)} cannot be written: ${(error as Error).message}`);
-    }
-    print(`${label}: ${invocation.shown(target)}\n`);
-  };
-  write("Report", check.junit ?? join(reports, `${basename(path, ".json")}.xml`), handInJunit(graded, now() - began));
-  const wantsCsv = check.csv !== undefined || !graded.every(isAlone);
-  if (wantsCsv) write("Grades", check.csv ?? join(reports, "grades.csv"), gradesCsv(graded));
+  writeOutput(junit, handInJunit(graded, now() - began));
+  print(`Report: ${junit.shown}\n`);
+  if (check.csv !== undefined || !graded.every(isAlone)) {
+    writeOutput(csv, gradesCsv(graded));
+    print(`Grades: ${csv.shown}\n`);
+  }
   if (graded.some(({ grade }) => grade.kind === "unreadable")) return 2;
   return Number(
     graded.some(({ grade }) => grade.kind === "graded" && grade.challenges.some(({ outcome }) => outcome !== "passed")),

@@ -1,9 +1,9 @@
 // Reads the tasks, starters and solutions in the installation's folder exercises, and writes a student's copy.
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { checkOutput, writeOutput, type Output } from "@azimuth/foundation/disk/real-own-files.ts";
 import { exerciseCatalog, exerciseNames, type ExerciseName } from "@azimuth/harness/exercise-catalog.ts";
 import { root } from "@azimuth/local-cluster/installation.ts";
-import { CommandError } from "../command-error.ts";
 import type { CommandContext } from "../context.ts";
 
 export type Language = "python" | "javascript";
@@ -34,18 +34,15 @@ export function writeExercise(context: CommandContext, name: ExerciseName, langu
     files.set(`worker.${extensions[language]}`, read(language, `worker.${extensions[language]}`));
   }
   const folder = join(invocation.folder, name);
-  const existing = [...files.keys()].find((file) => existsSync(join(folder, file)));
-  if (existing !== undefined) {
-    throw new CommandError(
-      `${join(name, existing)} already exists, so nothing was written. To begin again, rename ` + `the folder ${name}.`,
-    );
-  }
-  try {
-    mkdirSync(folder, { recursive: true });
-    for (const [file, text] of files) writeFileSync(join(folder, file), text, { flag: "wx" });
-  } catch (error) {
-    throw new CommandError(`The folder ${name} cannot be written: ${(error as Error).message}.`);
-  }
+  const remedy = `to begin again, rename the folder ${name}`;
+  const outputOf = (file: string): Output => ({
+    path: join(folder, file),
+    replaces: "nothing",
+    shown: join(name, file),
+    remedy,
+  });
+  for (const file of files.keys()) checkOutput(outputOf(file));
+  for (const [file, text] of files) writeOutput(outputOf(file), text);
   const modules = ["@aws-sdk/client-dynamodb"];
   if (name === "stream-consumer") modules.push("@aws-sdk/client-dynamodb-streams");
   const sdk = { python: "pip install boto3", javascript: `npm install ${modules.join(" ")}` };

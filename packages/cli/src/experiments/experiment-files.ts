@@ -1,10 +1,11 @@
 // Finds, lists and copies the files of `azimuth simulate`: the user's own, and the built-in experiments.
-import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { builtInDrillAliases } from "@azimuth/drills/spec/legacy-names.ts";
 import { withLineFeeds } from "@azimuth/runs/file/white-space.ts";
 import { ExperimentError } from "@azimuth/experiments/plan/experiment-error.ts";
 import { readExperimentFile, type ExperimentSpec } from "@azimuth/experiments/plan/experiment-file.ts";
+import { checkOutput, writeOutput, type Output } from "@azimuth/foundation/disk/real-own-files.ts";
 import { fileBytesMax } from "@azimuth/foundation/real-input-file.ts";
 import { visible } from "@azimuth/harness/data/item.ts";
 import { root } from "@azimuth/local-cluster/installation.ts";
@@ -41,15 +42,9 @@ export function copyExperiment(folder: string, name = ""): readonly string[] {
   if (!builtInNames().includes(name)) throw new CommandError(`--copy needs one of ${namesText()}.`);
   const { spec } = readBuiltIn(name);
   const files = [`${name}${extension}`, ...(spec.kind === "cluster" ? scriptsOf(spec.file) : [])];
-  const existing = files.find((file) => existsSync(resolve(folder, file)));
-  if (existing !== undefined) throw new CommandError(`${existing} already exists.`);
-  for (const file of files) {
-    try {
-      writeFileSync(resolve(folder, file), readFileSync(join(builtInFolder, file)), { flag: "wx" });
-    } catch (error) {
-      throw new CommandError(`${file} cannot be written: ${(error as Error).message}.`);
-    }
-  }
+  const copyOf = (file: string): Output => ({ path: resolve(folder, file), replaces: "nothing", shown: file });
+  for (const file of files) checkOutput(copyOf(file));
+  for (const file of files) writeOutput(copyOf(file), [readFileSync(join(builtInFolder, file))]);
   return files;
 }
 

@@ -5,9 +5,10 @@ import { settingsText } from "@azimuth/experiments/report/results.ts";
 import type { RunResult } from "@azimuth/experiments/run/run-result.ts";
 import type { ExplainDeps } from "@azimuth/experiments/search/explain-failures.ts";
 import type { Simulation } from "@azimuth/experiments/simulation.ts";
+import { firstWritable } from "@azimuth/foundation/disk/real-own-files.ts";
 import { visible } from "@azimuth/harness/data/item.ts";
 import type { CommandContext } from "../context.ts";
-import { writeFiles } from "../drills/report-files.ts";
+import { writeParts } from "../drills/report-files.ts";
 import { performOne, type PoolOptions } from "./worker-pool.ts";
 
 export interface ExplainOptions extends Pick<PoolOptions, "ending" | "isBackground"> {
@@ -44,9 +45,10 @@ export function explainDeps(
         ? load?.script?.file
         : relative(dirname(path), load.script.path).replaceAll(sep, "/"),
     save(point, text) {
-      const extension = experiment.points.length === 1 ? "failure.yaml" : `failure-${point + 1}.yaml`;
-      if (!isConsole) writeFiles(path, { [extension]: text });
-      return lineOf(`${path}.${extension}`);
+      // The user may have edited an earlier failure file, or kept it as a regression test.
+      const output = firstWritable(`${path}.failure${experiment.points.length === 1 ? "" : `-${point + 1}`}`, "yaml");
+      if (!isConsole) writeParts(output.path, [text]);
+      return lineOf(output.path);
     },
     commandOf: (seed) => lineOf(file, ` --seed ${seed} --repeat 1`),
     onShrink: (run, faults) => print(`Shrinking the ${faults} faults of ${visible(settingsText(experiment, run))}.\n`),

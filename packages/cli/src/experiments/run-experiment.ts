@@ -1,12 +1,12 @@
 // Runs `azimuth simulate`: plans the experiment, shows the progress of its runs, prints the table of results and writes
 // the reports. After Ctrl-C it reports the finished runs.
-import { rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { isSearch } from "@azimuth/experiments/plan/experiment.ts";
 import { planCheck } from "@azimuth/experiments/plan/plan-check.ts";
 import { runsCsv } from "@azimuth/experiments/report/results-csv.ts";
 import { runsText, type AnyRun } from "@azimuth/experiments/report/results.ts";
 import { planSimulation, type Simulation } from "@azimuth/experiments/simulation.ts";
+import { removeGenerated } from "@azimuth/foundation/disk/real-own-files.ts";
 import { visible } from "@azimuth/harness/data/item.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
 import { Ending } from "@azimuth/harness/sleep.ts";
@@ -16,7 +16,14 @@ import { readTableFiles } from "@azimuth/harness/tables/real-table-files.ts";
 import { TemplateError } from "@azimuth/harness/templates/template-error.ts";
 import { CommandError } from "../command-error.ts";
 import { jsonText, type CommandContext } from "../context.ts";
-import { exitCodes, fileNameOf, keepOtherReports, reportsFolder, writeFiles } from "../drills/report-files.ts";
+import {
+  exitCodes,
+  fileNameOf,
+  keepOtherReports,
+  reportsFolder,
+  reserveReports,
+  writeFiles,
+} from "../drills/report-files.ts";
 import { onInterrupt } from "../terminal/on-interrupt.ts";
 import { textTable } from "../text-table.ts";
 import { connectToConsole, type ConsoleParent } from "./console-parent.ts";
@@ -74,8 +81,7 @@ export async function runExperiment(context: CommandContext, command: RunExperim
   const { experiment } = simulation;
   const check = command.checks ? checking(file, () => planCheck(spec)) : undefined;
   const path = join(reportsFolder(context, command.reports), fileNameOf(experiment.name).slice(0, fileNameLengthMax));
-  // A folder that cannot be created is reported before the runs.
-  writeFiles(path, {});
+  reserveReports(path, { hasRuns: check !== undefined });
   const progress = json ? { ...context, print: () => {} } : context;
   const requests = command.requests ? new RequestsFile() : undefined;
   const [runs, explanations] = await untilInterrupted(parent, async (ending) => {
@@ -90,9 +96,9 @@ export async function runExperiment(context: CommandContext, command: RunExperim
   const { results, lead, textByExtension } = simulation.report(runs, text, { real, explanations });
   keepOtherReports(context, path, "simulated");
   writeFiles(path, textByExtension);
-  if (real === undefined) rmSync(`${path}.check.csv`, { force: true });
+  if (real === undefined) removeGenerated(`${path}.check.csv`);
   else writeFiles(path, { "check.csv": runsCsv({ ...results, runs: real.runs }) });
-  if (requests === undefined) rmSync(`${path}.requests.csv`, { force: true });
+  if (requests === undefined) removeGenerated(`${path}.requests.csv`);
   else requests.write(path, results);
   const files = `Report: ${invocation.shown(`${path}.html`)}, with .csv, .series.csv and .json beside it\n`;
   print(json ? textByExtension.json : `${resultsText(results, lead, context)}${files}`);

@@ -4,7 +4,6 @@
 import { existsSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { concealed, secretsOf } from "@azimuth/drills/evidence/conceal.ts";
-import { ExploreError } from "@azimuth/explore/explore-error.ts";
 import type { ExploreOptions, ExploreProgress, ExploreReport } from "@azimuth/explore/explore-types.ts";
 import { explore } from "@azimuth/explore/explore.ts";
 import { exploreHtml } from "@azimuth/explore/report/explore-html.ts";
@@ -12,6 +11,7 @@ import { exploreJunit } from "@azimuth/explore/report/explore-junit.ts";
 import { exploreSarif, type SarifOptions } from "@azimuth/explore/report/explore-sarif.ts";
 import { findingText, summaryText, type TextOptions } from "@azimuth/explore/report/explore-text.ts";
 import { progressText } from "@azimuth/explore/report/progress-text.ts";
+import { checkOutput, OutputError, writeOutput, type Output } from "@azimuth/foundation/disk/real-own-files.ts";
 import { refusalText } from "@azimuth/harness/guard/diagnosis.ts";
 import { acceptedFileDefault } from "@azimuth/problems/accepted-file.ts";
 import type { CommandContext } from "../context.ts";
@@ -51,6 +51,13 @@ export async function runExploreCommand(context: CommandContext, command: Explor
     colour,
     replayCommand: (id) => secrets.removeFrom(replayCommand(invocation, options, id, command.typed)),
   };
+  const outputOf = (file: string): Output => ({
+    path: resolve(invocation.folder, file),
+    replaces: "generated",
+    shown: file,
+    remedy: "move or delete it, or name another place for the reports",
+  });
+  for (const file of Object.values(reportPaths(command, true))) if (file !== undefined) checkOutput(outputOf(file));
   const progress = progressLine(context);
   const interrupt = new AbortController();
   const removeHandlers = onInterrupt(() => interrupt.abort());
@@ -93,10 +100,10 @@ export async function runExploreCommand(context: CommandContext, command: Explor
     const isFile = (path: string): boolean =>
       existsSync(resolve(invocation.folder, path)) && statSync(resolve(invocation.folder, path)).isFile();
     const files = reportFiles(command, report, { ...textOptions, folder: pathInRepository(invocation.folder), isFile });
-    for (const [file, text] of files) deps.writeFile(resolve(invocation.folder, file), text);
+    for (const [file, text] of files) writeOutput(outputOf(file), text);
     if (files.length > 0) print(`Reports: ${files.map(([file]) => file).join(", ")}\n`);
   } catch (error) {
-    if (!(error instanceof ExploreError)) throw error;
+    if (!(error instanceof OutputError)) throw error;
     warn(error.message);
     return report.exitCode === 0 ? 2 : report.exitCode;
   }
@@ -104,15 +111,25 @@ export async function runExploreCommand(context: CommandContext, command: Explor
 }
 
 /** A replay, and a search that never ran its command, write only the files that were requested. */
-function reportFiles({ options, reports, files }: ExploreCommand, report: ExploreReport, text: SarifOptions) {
-  const folder = reports ?? (options.replay === undefined && report.runs > 0 ? "explore-reports" : undefined);
+function reportPaths({ options, reports, files }: ExploreCommand, hasRun: boolean) {
+  const folder = reports ?? (options.replay === undefined && hasRun ? "explore-reports" : undefined);
   const place = (given: string | undefined, name: string): string | undefined =>
     given ?? (folder === undefined ? undefined : join(folder, name));
+  return {
+    html: place(files.html, "explore.html"),
+    json: place(files.json, "explore.json"),
+    junit: place(files.junit, "explore.xml"),
+    sarif: place(files.sarif, "explore.sarif"),
+  };
+}
+
+function reportFiles(command: ExploreCommand, report: ExploreReport, text: SarifOptions) {
+  const paths = reportPaths(command, report.runs > 0);
   return [
-    [place(files.html, "explore.html"), exploreHtml(report, text)],
-    [place(files.json, "explore.json"), `${JSON.stringify(report, undefined, 2)}\n`],
-    [place(files.junit, "explore.xml"), exploreJunit(report, text)],
-    [place(files.sarif, "explore.sarif"), exploreSarif(report, text)],
+    [paths.html, exploreHtml(report, text)],
+    [paths.json, `${JSON.stringify(report, undefined, 2)}\n`],
+    [paths.junit, exploreJunit(report, text)],
+    [paths.sarif, exploreSarif(report, text)],
   ].filter((entry): entry is [string, string] => entry[0] !== undefined);
 }
 

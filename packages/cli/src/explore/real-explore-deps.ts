@@ -1,6 +1,4 @@
 // The real dependencies of fault search (`azimuth explore`), for the command line and the library.
-import { mkdirSync, writeFileSync } from "node:fs";
-import { dirname } from "node:path";
 import type { ExploreDeps } from "@azimuth/explore/explore-deps.ts";
 import { ExploreError } from "@azimuth/explore/explore-error.ts";
 import { startRealProxy } from "@azimuth/explore/real-proxy.ts";
@@ -14,6 +12,7 @@ import type { Environment } from "@azimuth/harness/programs/program.ts";
 import { startRealProgram } from "@azimuth/harness/programs/real-program.ts";
 import { readOptionalText } from "@azimuth/harness/programs/real-text-file.ts";
 import { readTableFiles } from "@azimuth/harness/tables/real-table-files.ts";
+import { writeAcceptedFile } from "../accepted-file.ts";
 import { startCluster } from "../start-cluster.ts";
 
 const dayMs = 86_400_000;
@@ -45,11 +44,7 @@ export function realExploreDeps(environment: Environment): ExploreDeps {
         throw new ExploreError(`The temporary cluster did not start: ${error.message}`);
       }),
     readFile: (path) => withPath(path, () => readOptionalText(path)),
-    writeFile: (path, text) =>
-      withPath(path, () => {
-        mkdirSync(dirname(path), { recursive: true });
-        writeFileSync(path, text);
-      }),
+    writeFile: (path, text) => withPath(path, () => writeAcceptedFile(path, text)),
   };
 }
 

@@ -1,9 +1,9 @@
 // Runs `azimuth init`: inspects the project, writes the settings file, and reports the source of each setting. What it
 // finds is a guess from the text of the project's files, which the user can correct in the settings file.
-import { existsSync, lstatSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { checkOutput, entryAt, writeOutput, type Output } from "@azimuth/foundation/disk/real-own-files.ts";
 import { commandText } from "@azimuth/harness/programs/program.ts";
-import { CommandError } from "../command-error.ts";
 import type { CommandContext } from "../context.ts";
 import type { Invocation } from "../invocation.ts";
 import { settingsFileNames, settingsSchemaPath } from "../settings/settings-flags.ts";
@@ -46,10 +46,14 @@ const anyDefinition: ProposedSetting = {
 
 export async function runInit({ invocation, print, warn }: CommandContext, input: InitCommand): Promise<void> {
   const { folder } = invocation;
-  const existing = settingsFileNames.find((name) => lstatSync(join(folder, name), { throwIfNoEntry: false }));
-  if (existing !== undefined && !input.force && !input.dryRun) {
-    throw new CommandError(`${existing} already exists. Use --dry-run to see a new one, or --force to replace it.`);
-  }
+  const file = settingsFileNames.find((name) => entryAt(join(folder, name))) ?? settingsFileNames[0];
+  const output: Output = {
+    path: join(folder, file),
+    replaces: input.force ? "anything" : "nothing",
+    shown: file,
+    remedy: "use --dry-run to see a new one, or --force to replace it",
+  };
+  if (!input.dryRun) checkOutput(output);
   const project = readProject(folder);
   const mockWarning = sdkMockWarning(project);
   if (mockWarning !== undefined) warn(mockWarning);
@@ -58,14 +62,7 @@ export async function runInit({ invocation, print, warn }: CommandContext, input
   const schemaPath = `./node_modules/azimuth-db/${settingsSchemaPath}`;
   const text = settingsText(proposal.settings, existsSync(join(folder, schemaPath)) ? schemaPath : undefined);
   if (input.dryRun) return print(text);
-  const file = existing ?? settingsFileNames[0];
-  try {
-    // Writing through a symbolic link would change another file.
-    if (existing !== undefined) rmSync(join(folder, file));
-    writeFileSync(join(folder, file), text, { flag: "wx" });
-  } catch (error) {
-    throw new CommandError(`${file} cannot be written: ${(error as Error).message}`);
-  }
+  writeOutput(output, text);
   print(reportText(invocation, file, proposal));
 }
 

@@ -1,11 +1,12 @@
 // Runs `azimuth export`: scans a table with strongly consistent reads and writes its items to a file, which gets its
 // final name when it is complete. The result is not a snapshot: each item is written as the scan found it. For CSV the
 // items are buffered in a temporary file, because the columns are known only after the last item.
-import { createReadStream, createWriteStream, renameSync, rmSync } from "node:fs";
+import { createReadStream, createWriteStream, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { Readable, type Transform } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { createGunzip, createGzip, createZstdCompress } from "node:zlib";
+import { beginOutput, explainWriteError, type Output } from "@azimuth/foundation/disk/real-own-files.ts";
 import { makeTemporaryFolder } from "@azimuth/foundation/disk/real-temporary-folder.ts";
 import { parseItem, type JsonObject } from "@azimuth/model/attribute-json.ts";
 import type { Item } from "@azimuth/model/attribute-value.ts";
@@ -40,22 +41,25 @@ export async function exportTable(client: TableClient, command: ExportCommand, f
   if (format === undefined) {
     throw new CommandError(`The name ${file} implies no format: end it in .csv, .jsonl or .json, or give --format.`);
   }
+  const replaces = command.force ? "anything" : "nothing";
+  const remedy = "name another file, or give --force";
+  const output: Output | undefined =
+    file === "-" ? undefined : { path: resolve(folder, file), replaces, shown: file, remedy };
   const progress = new Progress();
   const scan = new Scan(client, table, progress);
   const text = isSheet(format) ? csvText(scan, { key, command, format }) : jsonText(scan, format);
-  const path = file === "-" ? undefined : resolve(folder, file);
   try {
-    await write(text, path, named.compression);
-    const target = path === undefined ? "standard output" : file;
+    await write(text, output, named.compression);
+    const target = output === undefined ? "standard output" : file;
     return { summary: `${counted(scan.count, "item")} of ${table} exported to ${target}.`, isComplete: true };
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     // The reader, such as `head`, has closed the pipe.
-    if (code === "EPIPE" && path === undefined) return { summary: "", isComplete: true };
+    if (code === "EPIPE" && output === undefined) return { summary: "", isComplete: true };
     if (error instanceof Stopped) {
       return { summary: `Stopped after ${counted(scan.count, "item")}; ${file} was not written.`, isComplete: false };
     }
-    throw code === undefined ? error : new CommandError(`${file} cannot be written: ${(error as Error).message}.`);
+    throw explainWriteError({ path: file }, error);
   } finally {
     progress.end();
   }
@@ -63,19 +67,18 @@ export async function exportTable(client: TableClient, command: ExportCommand, f
 
 async function write(
   text: AsyncIterable<string>,
-  path: string | undefined,
+  output: Output | undefined,
   compression: Compression | undefined,
 ): Promise<void> {
   const source = Readable.from(text, { objectMode: false });
-  if (path === undefined) return pipeline(source, process.stdout, { end: false });
-  const part = `${path}.part`;
+  if (output === undefined) return pipeline(source, process.stdout, { end: false });
+  const pending = beginOutput(output);
   try {
-    const file = createWriteStream(part);
+    const file = createWriteStream(pending.draft);
     await (compression === undefined ? pipeline(source, file) : pipeline(source, compressor(compression), file));
-    renameSync(part, path);
-  } catch (error) {
-    rmSync(part, { force: true });
-    throw error;
+    pending.finish();
+  } finally {
+    pending.discard();
   }
 }
 

@@ -1,7 +1,6 @@
 // Runs `azimuth import`: reads the items of a file and writes them to a table. A problem with the file as a whole is
 // reported before anything is written. An invalid row is skipped, counted, and written with the reason to an error file
 // next to the input. An import that ends early names the --skip with which it continues without missing a row.
-import { createWriteStream, type WriteStream } from "node:fs";
 import { resolve } from "node:path";
 import { base64, itemToJson } from "@azimuth/model/attribute-json.ts";
 import type { Item } from "@azimuth/model/attribute-value.ts";
@@ -12,6 +11,7 @@ import { isEncoding } from "@azimuth/transfer/decode-text.ts";
 import { FileProblem } from "@azimuth/transfer/file-problem.ts";
 import type { ReadRow } from "@azimuth/transfer/read-row.ts";
 import { CommandError } from "../command-error.ts";
+import { ErrorFile, type BadRow } from "./error-file.ts";
 import { Source } from "./import-source.ts";
 import { openInput, type InputFile } from "./input-file.ts";
 import { counted, importProgress, Progress, type ProgressOutput } from "./progress.ts";
@@ -55,7 +55,7 @@ export async function importTable(
       progress.note(`${table} is created without the model's indexes: ${source.indexNames.join(", ")}.`);
     }
     const rows = await source.rows({ key, indexKeys: found?.attributes ?? [] }, progress);
-    const errorsPath = `${path === "-" ? resolve(folder, "stdin") : path}.errors.jsonl`;
+    const errorsPath = `${path === "-" ? resolve(folder, "stdin") : path}.errors`;
     return await writeRows(rows, { client, table, key, isNew: found === undefined, input, progress, errorsPath, skip });
   } catch (error) {
     if (!(error instanceof FileProblem)) throw error;
@@ -74,13 +74,14 @@ interface Target {
   readonly isNew: boolean;
   readonly input: InputFile;
   readonly progress: Progress;
+  /** The path of the file for invalid rows, without its extension. */
   readonly errorsPath: string;
   readonly skip: number;
 }
 
 async function writeRows(rows: AsyncIterable<ReadRow>, target: Target): Promise<Outcome> {
   const { client, table, key, input, progress, skip } = target;
-  const errors = new ErrorFile(target.errorsPath, skip > 0 ? "a" : "w");
+  const errors = new ErrorFile(target.errorsPath, { isContinued: skip > 0 });
   const writer = new BatchWriter(client, table, {
     rejected: ({ place, item }, problem) => errors.add({ place, problem, source: item }),
     isStopped: () => progress.isStopped,
@@ -118,22 +119,20 @@ async function writeRows(rows: AsyncIterable<ReadRow>, target: Target): Promise<
     if (!exists && !isStopped && errors.count === 0) await createTable(client, table, key);
   } catch (error) {
     const done = Math.max(skip, Math.min(handled, await writer.abandon()));
+    errors.end();
     const advice = adviceAfter(exists ? done : 0, { isFileDamaged: isReading });
     const ending = progress.isStopped ? "it was stopped with writes unconfirmed" : "it failed";
     throw new CommandError(
       `${counted(writer.written, "item")} imported into ${table}, then ${ending}: ` +
         `${(error as Error).message.replace(/[.?]?$/, (mark) => mark || ".")}${errors.summary} ${advice}`,
     );
-  } finally {
-    await errors.end();
   }
+  errors.end();
   if (!isStopped && handled < skip) throw new FileProblem(`It has ${counted(handled, "row")}, fewer than --skip`);
   const summary = `${counted(writer.written, "item")} imported into ${table}${repeatsText(seen)}.${errors.summary}`;
   if (!isStopped) return { summary, isComplete: errors.count === 0 };
   return { summary: `Stopped: ${summary} ${adviceAfter(exists ? Math.max(skip, handled) : 0)}`, isComplete: false };
 }
-
-type BadRow = Extract<ReadRow, { problem: string }>;
 
 function checkItem(
   { place, item }: Extract<ReadRow, { item: Item }>,
@@ -167,37 +166,4 @@ function repeatsText({ repeated, firstRepeated, isExact }: SeenKeys): string {
     ? ""
     : `; ${isExact ? "" : "at least "}${repeated.toLocaleString("en")} of them replaced an ` +
         `earlier one with the same key, the first on ${firstRepeated}`;
-}
-
-/** The file of skipped rows, which is created with the first of them. */
-class ErrorFile {
-  readonly path: string;
-  readonly #flags: string;
-  count = 0;
-  first: string | undefined;
-  #stream: WriteStream | undefined;
-
-  constructor(path: string, flags: "a" | "w") {
-    this.path = path;
-    this.#flags = flags;
-  }
-
-  /** The sentences about the skipped rows, after a space; empty if there are none. */
-  get summary(): string {
-    return this.first === undefined
-      ? ""
-      : ` ${counted(this.count, "row")} skipped, the first is ${this.first}. All are in ${this.path}.`;
-  }
-
-  add({ place, problem, source }: BadRow): void {
-    this.count++;
-    this.first ??= `${place}: ${problem.replace(/\.$/, "")}`;
-    this.#stream ??= createWriteStream(this.path, { flags: this.#flags });
-    this.#stream.write(`${JSON.stringify({ place, problem, source })}\n`);
-  }
-
-  end(): Promise<void> {
-    const stream = this.#stream;
-    return stream === undefined ? Promise.resolve() : new Promise((done) => stream.end(done));
-  }
 }

@@ -12,6 +12,8 @@ export interface ExportCommand {
   readonly format: Format | undefined;
   readonly separator: string | undefined;
   readonly decimalMark: DecimalMark | undefined;
+  /** Whether an existing file is replaced. */
+  readonly force: boolean;
   readonly where: Where;
 }
 
@@ -21,7 +23,7 @@ export interface KeyAttributeSpec {
   readonly type: KeyType | undefined;
 }
 
-export interface ImportCommand extends Omit<ExportCommand, "kind"> {
+export interface ImportCommand extends Omit<ExportCommand, "kind" | "force"> {
   readonly kind: "import-table";
   /** The partition key and sort key of the table to create; empty if the table exists. */
   readonly key: readonly KeyAttributeSpec[];

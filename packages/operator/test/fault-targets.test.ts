@@ -9,7 +9,7 @@ test("a link to the same side and a link to an unknown name are rejected for the
   assert.deepEqual(
     ["node-1", "az-9"].map((from) => networkSides(members, sideOf("az-1"), sideOf(from))),
     [
-      "No process of the other side is outside az-1: a link needs two different sides.",
+      "Both ends of the link are in az-1. Name another zone or process as the other end.",
       "No process outside az-1 is named az-9.",
     ],
   );

@@ -312,6 +312,12 @@ test("a program that fails before its first call has its own error shown before 
   );
 });
 
+test("a program that never exits is said to hang although no fault was injected", async () => {
+  const { exitCode, error } = await simulatedSearch({ run: () => new Promise(() => {}) });
+  assert.equal(exitCode, 2);
+  assert.match(error ?? "", /was still running at the limit of --timeout, although no fault was injected\./);
+});
+
 test("a file that the runner cannot load is not called a test, and gets no advice about endpoints", async () => {
   for (const [file, place] of [
     ["/", ""],

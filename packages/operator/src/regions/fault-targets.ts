@@ -62,5 +62,5 @@ export function networkSides(sources: RegionalMembers, target: Side, from: Side)
   if (isAcross) return `${target.place} has no connection to ${from.place}: between regions, name two regions.`;
   return from.processes.length === 0
     ? `No process outside ${target.place} is named ${from.place}.`
-    : `No process of the other side is outside ${target.place}: a link needs two different sides.`;
+    : `Both ends of the link are in ${target.place}. Name another zone or process as the other end.`;
 }

@@ -95,7 +95,9 @@ export function cleanRunError(
     execution.code === 0 && check !== undefined
       ? [`The check \`${settings.check}\``, check]
       : [`\`${commandText(settings.command)}\``, execution];
-  const end = failed.hasHung ? "did not exit (--timeout sets the limit)" : exitText(failed);
+  const end = failed.hasHung
+    ? "was still running at the limit of --timeout, although no fault was injected"
+    : `${exitText(failed)} without any fault`;
   // The end of a runner's output is usually a stack or a summary, and not the cause.
   const test = [...failed.tests.results.values()].find(({ status }) => status === "failed");
   const { refusedHosts, closedPorts } = failed.events;
@@ -108,7 +110,7 @@ export function cleanRunError(
   const output = outputExcerpt(failed.output, 20).join("\n");
   // If the program made no call, its own output is more likely to have the cause than the hint is.
   const details = failed.calls.length === 0 ? `${cause}\n${output}\n${hint.trim()}` : `${hint}${cause}\n${output}`;
-  return new ExploreError(`${subject} ${end} without any fault.${details}`.trim());
+  return new ExploreError(`${subject} ${end}.${details}`.trim());
 }
 
 function failureText({ id, file, name }: TestResult, log: TestLog): string {

@@ -119,6 +119,28 @@ test("the caller can be named by the ARN in a denial", async () => {
   );
 });
 
+test("a context key is refused with a value that no request can have", async () => {
+  const ask = (key: string, value: string) => verdicts("root", "Scan", "asked-all", { [key]: value });
+  for (const [key, value, needed] of [
+    ["aws:SourceIp", "", "an IP address, such as 192.0.2.1"],
+    ["aws:vpcsourceip", "192.0.2.0/24", 'an IP address, such as 192.0.2.1, not "192.0.2.0/24"'],
+    ["aws:SecureTransport", "yes", 'true or false, not "yes"'],
+    ["aws:CurrentTime", "today", 'a time, such as 2026-01-31T12:00Z, not "today"'],
+    ["aws:EpochTime", "", "a number of seconds"],
+    ["dynamodb:LeadingKeys", "", "a value"],
+  ] as const) {
+    await assert.rejects(ask(key, value), { message: `The context key ${key} needs ${needed}.` });
+  }
+  for (const [key, value] of [
+    ["aws:SourceIp", "2001:db8::1"],
+    ["aws:SecureTransport", "False"],
+    ["aws:CurrentTime", "2026-01-31T12:00Z"],
+    ["aws:PrincipalTag/team", ""],
+  ] as const) {
+    assert.deepEqual(await ask(key, value), ["Scan table/asked-all allowed"]);
+  }
+});
+
 test("of the questions to the explainer the trail has only those that were denied", async () => {
   await assert.rejects(verdicts("nobody-at-all", "Scan", "asked-all"), /no user or role/);
   await denied(explainAccess({ Principal: "root", Operation: "ListTables" }, await newUser("curious")));

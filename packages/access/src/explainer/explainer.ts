@@ -7,6 +7,7 @@ import type { Account } from "@azimuth/iam/account/account.ts";
 import { identityOf, type Identity } from "@azimuth/iam/account/identity.ts";
 import { Input } from "@azimuth/iam/api/input.ts";
 import type { Explanation } from "@azimuth/iam/policy/explain.ts";
+import { keyValueProblem } from "@azimuth/iam/policy/key-values.ts";
 import { rootArn } from "@azimuth/iam/policy/principals.ts";
 import { keysOf } from "@azimuth/iam/policy/access-request.ts";
 import { awsApis } from "@azimuth/model/aws-apis.ts";
@@ -51,7 +52,10 @@ function explainAccess(deps: ExplainerDeps, input: Input, requester: Sender): ob
   const identity = namedIdentity(accountStore.copy.account, input.text("Principal"), requester.now);
   const { name, operation } = namedOperation(input.text("Operation"));
   const { Request: written = {}, Context } = input.members;
-  const given = keysOf(Object.entries(objectIn(Context)).map(([key, value]) => [key, nameIn(value)]));
+  const entries = Object.entries(objectIn(Context)).map(([key, value]) => [nameIn(key), nameIn(value)] as const);
+  const [problem] = entries.flatMap(([key, value]) => keyValueProblem(key, value) ?? []);
+  if (problem !== undefined) throw validationException(problem);
+  const given = keysOf(entries);
   const sender: Sender = {
     ...requester,
     request: { ...requester.request, vpcEndpoint: nameIn(given("aws:sourcevpce")) || requester.request.vpcEndpoint },

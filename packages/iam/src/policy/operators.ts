@@ -82,7 +82,7 @@ function ordered<Value>(
 }
 
 /** Keeps all 38 digits, because partition keys are compared with these operators. */
-function numberIn(text: string): string | undefined {
+export function numberIn(text: string): string | undefined {
   try {
     return parseNumber(text);
   } catch (error) {
@@ -92,7 +92,7 @@ function numberIn(text: string): string | undefined {
 }
 
 /** Seconds since 1970, or ISO 8601, in UTC unless it names a zone. */
-function timeIn(text: string): number | undefined {
+export function timeIn(text: string): number | undefined {
   if (/^\d+$/.test(text)) return Number(text) * 1000;
   const [date, clock, zone] = dateForm.exec(text) ?? [];
   const time = date === undefined ? NaN : Date.parse(clock !== undefined && zone === undefined ? `${date}Z` : date);
@@ -104,7 +104,11 @@ function withinNetwork(text: string): Matcher {
   if (!ipaddr.isValidCIDR(range)) return () => false;
   const [network, bits] = ipaddr.parseCIDR(range);
   return (value) => {
-    const address = /[.:]/.test(value) && ipaddr.isValid(value) ? ipaddr.parse(value) : undefined;
+    const address = addressIn(value);
     return address?.kind() === network.kind() && address.match(network, bits);
   };
+}
+
+export function addressIn(text: string): ipaddr.IPv4 | ipaddr.IPv6 | undefined {
+  return /[.:]/.test(text) && ipaddr.isValid(text) ? ipaddr.parse(text) : undefined;
 }

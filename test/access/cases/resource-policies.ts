@@ -65,6 +65,28 @@ test("a stream has a policy of its own", async () => {
   await denied(streams.getRecords({ ShardIterator }));
 });
 
+test("aws:ResourceTag refers to a stream's own tags, and not to its table's", async () => {
+  const tagged = (value: string) => ({
+    Action: "dynamodb:*",
+    Condition: { StringEquals: { "aws:ResourceTag/data": value } },
+  });
+  const allowed = await newUser("tag-allowed", policy(tagged("open")));
+  const barred = await newUser("tag-barred", policy({ Action: "dynamodb:*" }, { ...tagged("secret"), Effect: "Deny" }));
+  const table = await newTable("Labelled", {
+    Tags: [{ Key: "data", Value: "open" }],
+    StreamSpecification: { StreamEnabled: true, StreamViewType: "KEYS_ONLY" },
+  });
+  const tag = (Value: string) => root.db.tagResource({ ResourceArn: table.StreamArn, Tags: [{ Key: "data", Value }] });
+  await denied(allowed.open(DynamoDBStreams).describeStream(table));
+  await tag("open");
+  const { ShardId } = (await allowed.open(DynamoDBStreams).describeStream(table)).StreamDescription!.Shards![0]!;
+  const streams = barred.open(DynamoDBStreams);
+  const { ShardIterator } = await streams.getShardIterator({ ...table, ShardId, ShardIteratorType: "TRIM_HORIZON" });
+  await streams.getRecords({ ShardIterator });
+  await tag("secret");
+  await denied(streams.getRecords({ ShardIterator }), /explicit deny/);
+});
+
 test("a policy may name only the actions of its table or stream", async () => {
   const { arn } = await newUser("actor");
   const { ResourceArn: table, StreamArn: stream } = await newTable("Actions", {

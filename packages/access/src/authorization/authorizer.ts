@@ -54,7 +54,7 @@ export class Authorizer {
     return explain(sender.identity, this.#accessRequest(sender, need), guard);
   }
 
-  #accessRequest(sender: Sender, { action, resource, keys, table }: Need): AccessRequest {
+  #accessRequest(sender: Sender, { action, resource, keys, table, tags = table?.tags }: Need): AccessRequest {
     return {
       action,
       resource,
@@ -62,7 +62,7 @@ export class Authorizer {
         sender.identity.keys(name) ??
         keys?.(name) ??
         originKey(name, sender, this.#region) ??
-        (table && tagKey(name, "aws:resourcetag/", table.tags)),
+        (tags && tagKey(name, "aws:resourcetag/", tags)),
     };
   }
 

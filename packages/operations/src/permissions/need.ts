@@ -13,6 +13,8 @@ export interface Target {
   /** The table that the resource is or belongs to, if it exists. */
   readonly table?: TableDefinition | undefined;
   readonly policy?: ResourcePolicy | undefined;
+  /** The tags of a stream, which inherits none from its table. */
+  readonly tags?: TableDefinition["tags"] | undefined;
 }
 
 /** A required permission: an IAM action on a resource. */
@@ -34,8 +36,8 @@ export type ReadNeeds = (request: JsonObject, context: ParseContext) => readonly
 const nameLengthMax = 2048;
 const targetByTable = new WeakMap<TableDefinition, Target>();
 
-export function need(action: string, { resource, table, policy }: Target, keys?: ContextKeys): Need {
-  return { action, resource, table, policy, keys };
+export function need(action: string, { resource, table, policy, tags }: Target, keys?: ContextKeys): Need {
+  return { action, resource, table, policy, tags, keys };
 }
 
 /** Returns the table's ARN in canonical form, so that a different spelling cannot bypass a Deny statement. */

@@ -79,7 +79,7 @@ export function arnTarget(arn: string, context: ParseContext): Target {
   if (rest === "") return tableTarget(arn, context);
   const { resource } = subresourceTarget(arn, `/${rest}`, context);
   const found = rest.startsWith("stream/") ? streamsOf(context).find((each) => each.arn === resource) : undefined;
-  return { resource, policy: found?.stream.policy };
+  return { resource, policy: found?.stream.policy, tags: found?.stream.tags };
 }
 
 /** The source of a restore may be in another region, and is then not this region's table of the same name. */

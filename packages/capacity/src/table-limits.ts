@@ -1,7 +1,9 @@
 // The partition limits that one table sets with tags, in place of the cluster's. A user can thus watch a small table
-// split without restarting the cluster or affecting its other tables. A tag with an invalid value has no effect.
+// split without restarting the cluster or affecting its other tables.
+// Requests cannot set an invalid value. One that is already stored has no effect.
 import type { TableDefinition, Throughput } from "@azimuth/model/table.ts";
 import { dynamoDbRules, type CapacityRules } from "./capacity-rules.ts";
+import { enforcements, enforcementTag } from "./enforcement.ts";
 
 /** The tags are named like the start options. A tag's value cannot contain a comma, so the units are "READ/WRITE". */
 export const limitTags = {
@@ -35,6 +37,26 @@ export function limitsOfTable(table: Pick<TableDefinition, "tags"> | undefined):
 /** Returns the rules for a table, on a cluster whose partitions have this ceiling. */
 export function rulesOfTable(table: Pick<TableDefinition, "tags">, ofCluster: Throughput): CapacityRules {
   return { ...dynamoDbRules, ceiling: limitsOfTable(table).ceiling ?? ofCluster };
+}
+
+/** Returns a sentence if the tag is one of Azimuth's, and its value cannot be applied. */
+export function capacityTagProblem(key: string, value: string): string | undefined {
+  const unless = (isValid: boolean, expected: string): string | undefined =>
+    isValid ? undefined : `The tag ${key} must be ${expected}, not "${value}".`;
+  switch (key) {
+    case enforcementTag:
+      return unless(
+        enforcements.some((each) => each === value),
+        enforcements.join(" or "),
+      );
+    case limitTags.units:
+      return unless(numbersIn(value, 2).length > 0, "two whole numbers from 1 to 999999, such as 30/10");
+    case limitTags.megabytes:
+    case limitTags.heatSeconds:
+      return unless(numbersIn(value, 1).length > 0, "a whole number from 1 to 999999");
+    default:
+      return undefined;
+  }
 }
 
 /** Parses `count` whole numbers from 1 to 999,999 between slashes. Returns none for any other text. */

@@ -26,6 +26,29 @@ test("tags are set and removed by their table's name, and the answer has no body
   assert.equal(removed.reply({}), "");
 });
 
+test("a tag that sets a limit is refused unless its value can be applied", () => {
+  const table = {
+    TableName: "new",
+    BillingMode: "PAY_PER_REQUEST",
+    KeySchema: [{ AttributeName: "id", KeyType: "HASH" }],
+    AttributeDefinitions: [{ AttributeName: "id", AttributeType: "S" }],
+  };
+  for (const [Key, valid, invalid, expected] of [
+    ["azimuth:capacity", "enforce", "enforced", "count or enforce"],
+    ["azimuth:partition-mb", "1", "0.5", "a whole number from 1 to 999999"],
+    ["azimuth:heat-seconds", "999999", "5s", "a whole number from 1 to 999999"],
+    ["azimuth:partition-units", "30/10", "30", "two whole numbers from 1 to 999999, such as 30/10"],
+  ]) {
+    for (const [operation, input] of Object.entries({ TagResource: { ResourceArn }, CreateTable: table })) {
+      planOf(operation, { ...input, Tags: [{ Key, Value: valid }] });
+      assert.throws(() => planOf(operation, { ...input, Tags: [{ Key, Value: invalid }] }), {
+        type: "ValidationException",
+        message: `The tag ${Key} must be ${expected}, not "${invalid}".`,
+      });
+    }
+  }
+});
+
 test("50 tags are set at once, with keys of 128 characters and values of 256, and not a character more", () => {
   const tagOf = (keyLength: number, valueLength: number) =>
     Array.from({ length: 50 }, (_, number) => ({

@@ -1,6 +1,7 @@
 // TagResource, UntagResource and ListTagsOfResource. The tags of a table and of its streams are stored in the table's
 // definition. The control plane changes them one request at a time, so that concurrent requests never lose tags, and
 // enforces the limit of 50.
+import { capacityTagProblem } from "@azimuth/capacity/table-limits.ts";
 import { validationException } from "@azimuth/model/exceptions.ts";
 import { policyOwner } from "@azimuth/model/resource-policy.ts";
 import { tagKeyLengthMax, tagsPerTableMax, tagValueLengthMax } from "../request/limits.ts";
@@ -62,6 +63,8 @@ export function tagsOf(tags: readonly Tag[]): Readonly<Record<string, string>> {
       throw validationException(`The Tag Value provided is invalid, Value: ${Value}`);
     }
     checkPrefix(Key);
+    const problem = capacityTagProblem(Key, Value);
+    if (problem !== undefined) throw validationException(problem);
     if (keys.has(Key)) {
       throw validationException(`Duplicate Tag Keys provided as input: Duplicate Tag Key found ${Key}`);
     }

@@ -43,11 +43,15 @@ const table = {
   tableId: 7,
   name: "Orders",
   createdAt: 5,
-  insights: [{ mode: "ACCESSED_AND_THROTTLED_KEYS", since: 1 }],
+  insights: [
+    { mode: "ACCESSED_AND_THROTTLED_KEYS", since: 1 },
+    { index: "ByDay", mode: "THROTTLED_KEYS", since: 1 },
+  ],
+  indexes: [{ name: "ByDay", key: { partition: [{ name: "Day", type: "S" }], sort: [{ name: "Id", type: "S" }] } }],
   key: { partition: { name: "Id", type: "S" }, sort: undefined },
 } as unknown as TableDefinition;
 const use = (key: string, minute: number, isThrottled = false): KeyUse => ({
-  key,
+  key: [key],
   at: start + minute * 60_000,
   isThrottled,
 });
@@ -427,7 +431,9 @@ test("Contributor Insights rules report the most accessed or most throttled keys
   const { InsightRules } = await sendJson("DescribeInsightRules", {});
   assert.deepEqual(
     InsightRules.map(({ Name }: { readonly Name: string }) => Name),
-    ["DynamoDBContributorInsights-PKC-Orders-5", "DynamoDBContributorInsights-PKT-Orders-5"],
+    ["PKC-Orders", "PKT-Orders", "PKT-Orders-ByDay", "SKT-Orders-ByDay"].map(
+      (rule) => `DynamoDBContributorInsights-${rule}-5`,
+    ),
   );
   const accessed = await sendJson("GetInsightRuleReport", { RuleName: InsightRules[0].Name, Period: 60, ...span });
   assert.deepEqual([accessed.KeyLabels, accessed.AggregateValue, accessed.ApproximateUniqueCount], [["Id"], 4, 2]);
@@ -452,4 +458,10 @@ test("Contributor Insights rules report the most accessed or most throttled keys
     (await sendJson("GetInsightRuleReport", { RuleName: "none", Period: 60, ...span })).__type.split("#").at(-1),
     "ResourceNotFoundException",
   );
+});
+
+test("the report of a global index is refused, because the request log has only the keys of its table", async () => {
+  const RuleName = "DynamoDBContributorInsights-PKT-Orders-ByDay-5";
+  const { message } = await sendJson("GetInsightRuleReport", { RuleName, Period: 60, ...span });
+  assert.match(message, /^The report of a global index: not supported .* --heat Orders\/ByDay/);
 });

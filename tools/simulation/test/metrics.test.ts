@@ -75,6 +75,21 @@ test("metrics combine all routers, survive restarts, and are stored only after t
   for (const router of routers) assert.equal(await unitsSince(cluster, router, start), 11, `${router} after a restart`);
 });
 
+test("a report of Contributor Insights names a key by its values, as CloudWatch does", async () => {
+  const cluster = await startSmallCluster(undefined, { routers: 1 });
+  const input = { TableName: "things", ContributorInsightsAction: "ENABLE" };
+  await within(
+    cluster.world,
+    20_000,
+    cluster.world.request("router-1", "UpdateContributorInsights", input, {}),
+    "no response",
+  );
+  for (const count of [1, 2]) await write(cluster, "router-1", count);
+  const [{ Name: RuleName }] = (await ask(cluster, "router-1", "DescribeInsightRules", {})).InsightRules;
+  const { KeyLabels, Contributors } = await ask(cluster, "router-1", "GetInsightRuleReport", { RuleName, Period: 60 });
+  assert.deepEqual([KeyLabels, Contributors[0].Keys], [["id"], ["router-1-0"]]);
+});
+
 test("an alarm is evaluated each minute by one router, and every router reports its state", async () => {
   const cluster = await startSmallCluster(undefined, { routers: 2 });
   await sleepMinutes(cluster, 2);

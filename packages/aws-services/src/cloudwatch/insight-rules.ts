@@ -5,12 +5,13 @@ import { optionalSyncMs, type SyncMap } from "@azimuth/cluster/map/map-sync.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import { insightRules, type InsightRule } from "@azimuth/operations/tables/contributor-insights.ts";
+import { cloudWatchError } from "./errors.ts";
 import { numberIn, textIn, timeIn, type Members } from "./input.ts";
 
 /** One access to an item. */
 export interface KeyUse {
-  /** The key, as JSON. */
-  readonly key: string;
+  /** The values of the key's attributes, the partition key first. */
+  readonly key: readonly string[];
   /** The time of the access, in milliseconds since 1970. */
   readonly at: number;
   readonly isThrottled: boolean;
@@ -48,14 +49,22 @@ export async function getInsightRuleReport(deps: InsightDeps, input: Members): P
   const found = (await rulesOf(deps)).find(({ rule }) => rule.name === name);
   if (found === undefined) throw new DynamoDbException("ResourceNotFoundException", `There is no rule ${name}`, 404);
   const { table, rule } = found;
+  if (rule.index !== undefined) {
+    throw cloudWatchError(
+      "InvalidParameterValue",
+      "The report of a global index: not supported by this version of Azimuth. " +
+        `\`azimuth capacity --heat ${table.name}/${rule.index}\` shows the load of its partitions.`,
+    );
+  }
   const [from = 0, to = Infinity] = [timeIn(input, "StartTime"), timeIn(input, "EndTime")];
   const periodMs = Math.max(60, numberIn(input, "Period") ?? 60) * 1000;
   const most = Math.min(contributorsMax, numberIn(input, "MaxContributorCount") ?? contributorsDefault);
   const byKey = new Map<string, KeyUse[]>();
   for (const use of deps.recorder.keyUses(table, rule.of)) {
     if (use.at < from || use.at >= to || (rule.counts === "throttled" && !use.isThrottled)) continue;
-    const uses = byKey.get(use.key);
-    if (uses === undefined) byKey.set(use.key, [use]);
+    const text = JSON.stringify(use.key);
+    const uses = byKey.get(text);
+    if (uses === undefined) byKey.set(text, [use]);
     else uses.push(use);
   }
   const contributors = [...byKey].toSorted(([, left], [, right]) => right.length - left.length);
@@ -65,8 +74,8 @@ export async function getInsightRuleReport(deps: InsightDeps, input: Members): P
     AggregationStatistic: "Sum",
     AggregateValue: contributors.reduce((sum, [, uses]) => sum + uses.length, 0),
     ApproximateUniqueCount: contributors.length,
-    Contributors: contributors.slice(0, most).map(([key, uses]) => ({
-      Keys: [key],
+    Contributors: contributors.slice(0, most).map(([, uses]) => ({
+      Keys: uses[0]!.key,
       ApproximateAggregateValue: uses.length,
       Datapoints: pointsOf(uses, periodMs),
     })),

@@ -93,22 +93,28 @@ export interface InsightRule {
   readonly counts: "accessed" | "throttled";
   /** Whether the rule tracks partition keys alone, or partition and sort keys. */
   readonly of: "partition" | "item";
+  /** The global index whose keys it tracks, instead of the table's. */
+  readonly index: string | undefined;
 }
 
 /** Returns the CloudWatch rules: for keys accessed (C) or throttled (T), by partition key (PK) or both keys (SK). */
 export function insightRules(
-  { name, createdAt, key }: TableDefinition,
+  { name, createdAt, key, indexes }: TableDefinition,
   { index, mode }: KeyInsights,
 ): readonly InsightRule[] {
   const resource = index === undefined ? name : `${name}-${index}`;
+  const hasSortKey = Boolean(
+    index === undefined ? key.sort : indexes?.find((each) => each.name === index)?.key.sort[0],
+  );
   const rule = (code: string, counts: InsightRule["counts"], of: InsightRule["of"]): InsightRule => ({
     name: `DynamoDBContributorInsights-${code}-${resource}-${Math.round(createdAt)}`,
     counts,
     of,
+    index,
   });
-  const throttled = [rule("PKT", "throttled", "partition"), ...(key.sort ? [rule("SKT", "throttled", "item")] : [])];
+  const throttled = [rule("PKT", "throttled", "partition"), ...(hasSortKey ? [rule("SKT", "throttled", "item")] : [])];
   if (mode === "THROTTLED_KEYS") return throttled;
-  return [rule("PKC", "accessed", "partition"), ...(key.sort ? [rule("SKC", "accessed", "item")] : []), ...throttled];
+  return [rule("PKC", "accessed", "partition"), ...(hasSortKey ? [rule("SKC", "accessed", "item")] : []), ...throttled];
 }
 
 /** Local indexes have no insights of their own. */

@@ -13,7 +13,7 @@ import type { BriefRequests, RecordDetail, RecordedRequests, RequestRecord } fro
 import type { HttpResponse } from "@azimuth/aws-protocol/http-response.ts";
 import type { RouterRequest } from "@azimuth/aws-protocol/router-request.ts";
 import { hotKeysIn, isThrottling } from "./hot-keys.ts";
-import { keyText, locateKeys, type PartitionMap } from "./item-keys.ts";
+import { keyValueTexts, locateKeys, type PartitionMap } from "./item-keys.ts";
 import { describeRequest, isFirstSuccess, toRecordedRequest, type RecordedRequest } from "./recorded-request.ts";
 import type { RequestState } from "./request-state.ts";
 import { RequestRing } from "./request-ring.ts";
@@ -198,8 +198,9 @@ export class Recorder {
     for (const { keys, error, began } of this.all()) {
       for (const key of keys) {
         if (key.tableId !== table.tableId || (key.isRange && of === "item")) continue;
-        const text = keyText({ ...key, isRange: of === "partition" }, [table]);
-        if (text !== undefined) yield { key: text, at: this.#startedAt + began, isThrottled: isThrottling(error) };
+        const { partition, sort } = keyValueTexts({ ...key, isRange: of === "partition" }, table);
+        const values = sort === undefined ? [partition] : [partition, sort];
+        yield { key: values, at: this.#startedAt + began, isThrottled: isThrottling(error) };
       }
     }
   }

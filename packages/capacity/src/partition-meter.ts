@@ -10,6 +10,8 @@
 //
 // The writes to a partition of a global index are never refused. They are counted in a backlog that drains at the
 // partition's limit, and the table is throttled while that exceeds the buffer (index-pressure.ts).
+//
+// A partition can stand for several of DynamoDB's (`divideInto`). Each such *part* has its own buckets and backlog.
 import type { Throughput } from "@azimuth/model/table.ts";
 import { dynamoDbRules, type CapacityRules } from "./capacity-rules.ts";
 import type { HeatSplit, SplitScope } from "./heat-split.ts";
@@ -58,17 +60,32 @@ export class PartitionMeter {
   #ceiling: Throughput;
   #heat: Record<Direction, KeyHeat>;
   readonly #metered = { ...nothingMetered };
-  readonly #left = { read: burstMax, write: burstMax };
-  #filledAt: number;
-  /** The time at which the backlog of index writes is empty. */
-  #drainedAt = -Infinity;
+  #parts = 1;
+  #allowanceByPart: (Allowance | undefined)[] = [];
 
   constructor(deps: HeatDeps, ceiling: Throughput, rules: MeterRules = dynamoDbRules) {
     this.#rules = rules;
     this.#deps = deps;
     this.#ceiling = ceiling;
     this.#heat = { read: new KeyHeat(deps), write: new KeyHeat(deps) };
-    this.#filledAt = deps.clock.now();
+  }
+
+  /** Applies the limits separately to each of this many equal parts of all tokens. */
+  divideInto(parts: number): void {
+    if (parts === this.#parts) return;
+    this.#parts = parts;
+    this.#allowanceByPart = [];
+  }
+
+  /** Returns the part in which a key's token lies. */
+  partOf(key: HeatKey): number {
+    if (this.#parts === 1 || typeof key === "function") return 0;
+    const start = typeof key === "string" ? parseInt(key.slice(0, 4), 16) : 256 * (key[0] ?? 0) + (key[1] ?? 0);
+    return Math.floor((start * this.#parts) / 2 ** 16);
+  }
+
+  #allowanceOf(part: number): Allowance {
+    return (this.#allowanceByPart[part] ??= new Allowance(this.#deps.clock));
   }
 
   /** Changes the limits. The traffic so far was measured against the old ones, so a new window begins. */
@@ -92,18 +109,13 @@ export class PartitionMeter {
   }
 
   /** Refills the buckets, and returns the balance of one in seconds of full load. */
-  refill(direction: Direction): number {
-    const now = this.#deps.clock.now();
-    const seconds = (now - this.#filledAt) / 1000;
-    this.#left.read = Math.min(burstMax, this.#left.read + seconds);
-    this.#left.write = Math.min(burstMax, this.#left.write + seconds);
-    this.#filledAt = now;
-    return this.#left[direction];
+  refill(direction: Direction, part = 0): number {
+    return this.#allowanceOf(part).refill(direction);
   }
 
   /** Whether the partition may serve one more request now. */
-  admits(direction: Direction): boolean {
-    if (this.refill(direction) > 0) return true;
+  admits(direction: Direction, part = 0): boolean {
+    if (this.refill(direction, part) > 0) return true;
     if (direction === "read") this.#metered.readsOver++;
     else this.#metered.writesOver++;
     return false;
@@ -118,7 +130,7 @@ export class PartitionMeter {
     if (access === "write") this.#metered.writeUnits += units;
     else this.#metered.readUnits += units;
     const direction = access === "write" ? "write" : "read";
-    if (!isOver) this.#left[direction] = Math.max(-deficitMax, this.#left[direction] - load);
+    if (!isOver) this.#allowanceOf(this.partOf(key)).charge(direction, load);
     this.#heat[direction].note(key, load, isRange);
   }
 
@@ -126,17 +138,18 @@ export class PartitionMeter {
    * Adds writes to the backlog of an index partition, and returns the milliseconds until it fits into the buffer again.
    * Pass the same writes to `consumed` with `isOver`, because they are never refused.
    */
-  buffered(units: number): number {
+  buffered(units: number, part = 0): number {
+    const allowance = this.#allowanceOf(part);
     const now = this.#deps.clock.now();
     const bufferEnd = now + 1000 * this.#rules.indexBufferSeconds;
-    const drainedAt = Math.max(now, this.#drainedAt) + (1000 * units) / this.#ceiling.writeUnits;
-    this.#drainedAt = Math.min(drainedAt, bufferEnd + 1000 * deficitMax);
-    return Math.max(0, this.#drainedAt - bufferEnd);
+    const drainedAt = Math.max(now, allowance.drainedAt) + (1000 * units) / this.#ceiling.writeUnits;
+    allowance.drainedAt = Math.min(drainedAt, bufferEnd + 1000 * deficitMax);
+    return Math.max(0, allowance.drainedAt - bufferEnd);
   }
 
   /** The free part of an index partition's buffer, in seconds of full load. */
   get bufferLeft(): number {
-    return this.#rules.indexBufferSeconds - Math.max(0, this.#drainedAt - this.#deps.clock.now()) / 1000;
+    return this.#rules.indexBufferSeconds - Math.max(0, this.#allowanceOf(0).drainedAt - this.#deps.clock.now()) / 1000;
   }
 
   /** Counts the writes to the table that found this index partition's buffer full. */
@@ -173,5 +186,33 @@ export class PartitionMeter {
     const ofAll = this.#rules.eventualReadFactor * readUnits;
     const { replicas, unitsPerSecond } = this.otherReaders;
     return Math.max(ofAll / (replicas + 1), ofAll - unitsPerSecond);
+  }
+}
+
+/** What one of DynamoDB's partitions may still serve, in seconds of full load. */
+class Allowance {
+  /** The time at which the backlog of index writes is empty. */
+  drainedAt = -Infinity;
+  readonly #clock: HeatDeps["clock"];
+  readonly #left = { read: burstMax, write: burstMax };
+  #filledAt: number;
+
+  constructor(clock: HeatDeps["clock"]) {
+    this.#clock = clock;
+    this.#filledAt = clock.now();
+  }
+
+  /** Refills the buckets, and returns the balance of one. */
+  refill(direction: Direction): number {
+    const now = this.#clock.now();
+    const seconds = (now - this.#filledAt) / 1000;
+    this.#left.read = Math.min(burstMax, this.#left.read + seconds);
+    this.#left.write = Math.min(burstMax, this.#left.write + seconds);
+    this.#filledAt = now;
+    return this.#left[direction];
+  }
+
+  charge(direction: Direction, load: number): void {
+    this.#left[direction] = Math.max(-deficitMax, this.#left[direction] - load);
   }
 }

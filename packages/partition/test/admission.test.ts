@@ -7,7 +7,7 @@ import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import type { WriteCommand } from "@azimuth/operations/operation.ts";
 import { unitsOf } from "../src/capacity/consumption.ts";
-import { withCharges } from "../src/capacity/index-charges.ts";
+import { meterBatch, withCharges } from "../src/capacity/index-charges.ts";
 import { SharedReads } from "../src/capacity/shared-reads.ts";
 import { PartitionBench } from "./partition-bench.ts";
 
@@ -56,6 +56,43 @@ test("a partition that only counts admits everything and reports what it would h
   bench.settle();
   assert.equal(read.status(), "ok");
   assert.deepEqual(bench.partition.metered, { readUnits: 1, writeUnits: 6, readsOver: 0, writesOver: 3, refused: 0 });
+});
+
+/** Puts 100 units in each of 30 requests within one second, into an on-demand table that has one partition. */
+function excessOf(enforced: boolean, idOf: (number: number) => string): number {
+  const random = createSeededRandom("admission");
+  const capacity = { random, ceiling: partitionCeiling, heatWindowMs: 60_000, isEnforced: () => enforced };
+  const bench = new PartitionBench({ capacity });
+  bench.table = { ...bench.table!, billingMode: "PAY_PER_REQUEST" };
+  bench.partition.splitPoint(Infinity);
+  for (let number = 0; number < 30; number++, bench.now += 33) {
+    bench.send("PutItem", { Item: { id: { S: idOf(number) }, v: { S: "x".repeat(102_000) } } }, { token: `${number}` });
+    bench.settle();
+    bench.apply();
+  }
+  return bench.partition.metered.writesOver;
+}
+
+test("without enforcement, the excess is counted by the four partitions that DynamoDB gives an on-demand table", () => {
+  const spread = (number: number): string => `user-${number}`;
+  assert.deepEqual([excessOf(false, spread), excessOf(false, () => "hot"), excessOf(true, spread)], [0, 10, 10]);
+});
+
+test("an index partition that stands for four has a buffer for each", () => {
+  const pauseOf = (firstBytes: readonly number[]): number => {
+    const deps = { clock: new ManualClock(), random: createSeededRandom("index"), heatWindowMs: 60_000 };
+    const meter = new PartitionMeter(deps, partitionCeiling);
+    meter.divideInto(4);
+    const changes = firstBytes.map((byte) => ({
+      index: 1,
+      ordinal: 0,
+      token: "0",
+      key: Uint8Array.of(byte, 0),
+      value: null,
+    }));
+    return meterBatch(meter, changes, { units: 12_000, unitsOver: 0, writesOver: 0, refused: 0 });
+  };
+  assert.deepEqual([pauseOf([0x00, 0x40, 0x80, 0xff]), pauseOf([0x00, 0x10, 0x20, 0x3f])], [0, 2000]);
 });
 
 test("a partition is charged for its item and the local indexes, not for the global ones", () => {

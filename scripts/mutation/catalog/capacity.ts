@@ -15,8 +15,8 @@ export const mutationsOfCapacity: readonly Mutation[] = [
   {
     name: "charge later requests for excess that was only metered",
     file: `${capacity}/partition-meter.ts`,
-    from: "    if (!isOver) this.#left[direction] =",
-    to: "    this.#left[direction] =",
+    from: "    if (!isOver) this.#allowanceOf(",
+    to: "    this.#allowanceOf(",
   },
   {
     name: "accumulate a partition's burst capacity without a limit",

@@ -5,9 +5,11 @@
 // A retry is never throttled: an earlier attempt may have been executed, and only the write path can find that out.
 import { probe } from "@azimuth/foundation/probe.ts";
 import type { HeatSplit } from "@azimuth/capacity/heat-split.ts";
-import { nothingMetered, PartitionMeter, type Metered } from "@azimuth/capacity/partition-meter.ts";
+import { initialPartitionCount } from "@azimuth/capacity/partition-count.ts";
+import { nothingMetered, partitionCeiling, PartitionMeter, type Metered } from "@azimuth/capacity/partition-meter.ts";
 import type { PartitionLimits } from "@azimuth/capacity/table-limits.ts";
 import { throttled } from "@azimuth/capacity/throttling.ts";
+import type { Throughput } from "@azimuth/model/table.ts";
 import type { PointReadCommand, RangeReadCommand, WriteCommand } from "@azimuth/operations/operation.ts";
 import { tokenOfBoundary, type SplitBlocker } from "@azimuth/placement/boundary.ts";
 import type { PartitionDeps } from "../deps.ts";
@@ -47,6 +49,20 @@ export class Admission {
     const { capacity } = this.#deps;
     if (capacity === undefined) return;
     this.#meter?.limitTo(ceiling ?? capacity.ceiling, heatWindowMs ?? capacity.heatWindowMs);
+    this.#meter?.divideInto(this.#partitionsOnDynamoDb(ceiling ?? capacity.ceiling));
+  }
+
+  /**
+   * Returns the number of partitions by which the excess is counted. A table that is not enforced may have fewer than
+   * DynamoDB would give it. Enforced limits, and those that the user has chosen, apply to this partition as it is.
+   */
+  #partitionsOnDynamoDb({ readUnits, writeUnits }: Throughput): number {
+    const { tableId } = this.#state.descriptor;
+    const table = this.#deps.findTable(tableId);
+    const isStandard = readUnits === partitionCeiling.readUnits && writeUnits === partitionCeiling.writeUnits;
+    if (table === undefined || !isStandard || this.#deps.capacity?.isEnforced(table) === true) return 1;
+    const owner = table.indexes?.find(({ indexId }) => indexId === tableId) ?? table;
+    return initialPartitionCount({ ...owner, billingMode: table.billingMode });
   }
 
   get metered(): Metered {
@@ -115,7 +131,8 @@ export class Admission {
     const { indexPressure, descriptor } = this.#state;
     const direction = command.kind === "write" ? "write" : "read";
     const fullIndex = direction === "write" ? indexPressure.fullIndex(this.#deps.clock) : undefined;
-    const isOver = fullIndex !== undefined || !meter.admits(direction);
+    const part = meter.partOf(command.kind === "range-read" ? command.token : command.position.key);
+    const isOver = fullIndex !== undefined || !meter.admits(direction, part);
     if (isOver) this.#noteTraffic();
     if (isOver && mayThrottle) {
       const { capacity, findTable } = this.#deps;

@@ -23,11 +23,16 @@ export function withCharges(pressure: IndexPressure, batches: readonly Batch[]):
 /** Meters a batch at the index partition, and returns the milliseconds for which its sender must pause. */
 export function meterBatch(meter: PartitionMeter, changes: readonly IndexWriteChange[], charge: IndexCharge): number {
   meter.countExcess(charge);
-  const unitsPerWeight = (charge.units + charge.unitsOver) / weightOfAll(changes);
+  const weight = weightOfAll(changes);
+  const unitsPerWeight = (charge.units + charge.unitsOver) / weight;
   for (const change of changes) {
     meter.consumed("write", unitsPerWeight * weightOf(change), change.key, { isOver: true });
   }
-  return meter.buffered(charge.units);
+  const changesByPart = Map.groupBy(changes, ({ key }) => meter.partOf(key));
+  const pauses = [...changesByPart].map(([part, own]) =>
+    meter.buffered(charge.units * (weightOfAll(own) / weight), part),
+  );
+  return Math.max(0, ...pauses);
 }
 
 function weightOfAll(changes: readonly IndexWriteChange[]): number {

@@ -68,6 +68,24 @@ testInNamespace("commands and test helpers guard their programs, and explain fai
     assert.deepEqual(mock.seen, ["POST / fake"]);
   });
 
+  test("a Jest configuration of --tables cannot call AWS, not even from a child process", async (context) => {
+    const mock = await startMock(context);
+    const start = project(context, {
+      "child.js": `fetch("${mock.aws}/child").catch(() => {});`,
+      "jest-dynalite-config.js": `module.exports = async () => {
+        await fetch("${mock.aws}/own").catch(() => {});
+        require("node:child_process").execSync("node child.js");
+        const KeySchema = [{ AttributeName: "id", KeyType: "HASH" }];
+        const AttributeDefinitions = [{ AttributeName: "id", AttributeType: "S" }];
+        return { tables: [{ TableName: "Orders", KeySchema, AttributeDefinitions, BillingMode: "PAY_PER_REQUEST" }] };
+      };`,
+    });
+    const command = [...run, "--tables", "jest-dynalite-config.js", "--", "true"];
+    assert.deepEqual([(await start(...command)).code, mock.seen], [0, []]);
+    await start("env", "AZIMUTH_ALLOW_AWS=1", ...command);
+    assert.deepEqual(mock.seen, ["GET /own", "GET /child"]);
+  });
+
   test("useAzimuth fails a test that swallows a refusal, unless AWS is allowed", async (context) => {
     const mock = await startMock(context);
     const start = project(context, {

@@ -1,9 +1,13 @@
 // Runs a configuration of jest-dynamodb or jest-dynalite and returns its `tables`. It runs in a process of its own,
-// because it may print, change variables or never end. It gets placeholder credentials in place of the user's.
+// because it may print, change variables or never end. It gets placeholder credentials in place of the user's,
+// and the guard's hooks refuse its connections to AWS, which it could still call with a key from a `.env` file.
 import { spawn } from "node:child_process";
 import { devNull } from "node:os";
 import { dirname } from "node:path";
 import { pathToFileURL } from "node:url";
+import { allowsAws } from "../guard/guard.ts";
+import { hookPrefixes, prefixVariables } from "../guard/real-hooks.ts";
+import type { Environment } from "../programs/program.ts";
 import { TemplateError } from "../templates/document.ts";
 import { templateLimits } from "../templates/limits.ts";
 
@@ -58,14 +62,11 @@ const withoutCredentials = {
   AWS_EC2_METADATA_DISABLED: "true",
 };
 
-export function runTableScript(
-  file: string,
-  environment: Readonly<Record<string, string | undefined>>,
-): Promise<readonly unknown[]> {
+export function runTableScript(file: string, environment: Environment): Promise<readonly unknown[]> {
   const { scriptMsMax } = templateLimits;
   const child = spawn(process.execPath, ["--eval", loader, pathToFileURL(file).href], {
     cwd: dirname(file),
-    env: { NODE_ENV: "test", ...environment, ...withoutCredentials },
+    env: { NODE_ENV: "test", ...environment, ...withoutCredentials, ...guardVariables(environment) },
     stdio: ["ignore", "ignore", "ignore", "ipc"],
     serialization: "advanced",
     timeout: scriptMsMax,
@@ -87,4 +88,11 @@ export function runTableScript(
       ),
     );
   });
+}
+
+/** No cluster exists yet, so there is no guard to open. A hook that finds no settings refuses every host of AWS. */
+function guardVariables(environment: Environment): Environment {
+  if (allowsAws({ environment })) return {};
+  const folder = environment["AZIMUTH_GUARD"] || devNull;
+  return { AZIMUTH_GUARD: folder, ...prefixVariables(environment, hookPrefixes(environment)) };
 }

@@ -74,6 +74,21 @@ test("a drill knows which services must run in a zone before any has started", a
   );
 });
 
+test("the instances send other AWS services' calls to the cluster, and keep no key that AWS could accept", async () => {
+  const environmentOf = async (file: string) => (await compose(file, "web")).services["web-2"].environment;
+  const withVariable = (variable: string) => environmentOf(project.replace("AWS_ACCESS_KEY_ID=made-up", variable));
+  assert.equal((await withVariable("AWS_PROFILE=work")).AWS_ENDPOINT_URL, "http://container-agent:8001");
+  assert.equal((await withVariable("AWS_ENDPOINT_URL=http://own:4566")).AWS_ENDPOINT_URL, undefined);
+  assert.equal(
+    (await environmentOf(project.replace("own-queue", "softwaremill/elasticmq"))).AWS_ENDPOINT_URL,
+    undefined,
+  );
+  assert.match(
+    (await withVariable(`AWS_ACCESS_KEY_ID=AKIA${"A".repeat(16)}`)).AWS_ACCESS_KEY_ID,
+    /AKIAAZIMUTHCOMPOSE00/,
+  );
+});
+
 test("without an emulator the instances get the cluster's key, and LocalStack keeps the other services", async () => {
   const alone = await compose("services:\n  web: { image: w, expose: [80] }", "web");
   assert.match(alone.services["web-3"].environment.AWS_ACCESS_KEY_ID, /AKIAAZIMUTHCOMPOSE00/);

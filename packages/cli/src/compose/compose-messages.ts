@@ -103,7 +103,7 @@ export function warningsOf(request: OverrideRequest, { hasTraffic }: { hasTraffi
     [
       emulator === undefined && tableFlags.length === 0,
       `The cluster starts without tables, unless ${name} creates ` +
-        "them; see --tables. If its code names an endpoint or a profile, it may still reach AWS.",
+        "them; see --tables. If its code names an endpoint of AWS, it may still reach AWS.",
     ],
     [emulator === undefined && suspect !== undefined, `If ${suspect?.name} is the project's DynamoDB, give --replace.`],
     [

@@ -92,18 +92,28 @@ function environmentOf(request: OverrideRequest, service: UserService, zone: str
   return {
     AZIMUTH_ZONE: zone,
     AWS_ENDPOINT_URL_DYNAMODB: `http://${agentName}:${port}`,
+    ...(sendsAllCalls(request, service) && { AWS_ENDPOINT_URL: `http://${agentName}:${port}` }),
     ...credentialsOf(request, service),
     ...Object.fromEntries(variables),
   };
 }
 
+/**
+ * Returns whether the calls to all AWS services go to the cluster, so that a profile with a real key cannot reach AWS.
+ * With an endpoint, an SDK would no longer follow a queue's URL to an emulator of SQS.
+ */
+function sendsAllCalls({ active }: OverrideRequest, { environment }: UserService): boolean {
+  const hasQueue = active.map(knownImageOf).some((image) => image?.role === "regional" && image.isQueue);
+  return !environment["AWS_ENDPOINT_URL"] && !hasQueue;
+}
+
 /** The service's own credentials may be missing, or be valid on AWS, so it keeps only those that are made up. */
 function credentialsOf(request: OverrideRequest, { written, environment }: UserService): ServiceDefinition {
   const isWrittenOut = /^[^$]+$/.test(String(mappingOf(written["environment"])["AWS_ACCESS_KEY_ID"] ?? ""));
-  if (isWrittenOut && request.emulator !== undefined) return {};
-  // MinIO checks the key, and LocalStack derives the account from it. It is written out, so no shell can replace it.
   const key = environment["AWS_ACCESS_KEY_ID"] ?? "";
   const isMadeUp = key !== "" && (!/^A[KS]IA[A-Z\d]{16}$/.test(key) || key.endsWith("EXAMPLE"));
+  if (isWrittenOut && isMadeUp && request.emulator !== undefined) return {};
+  // MinIO checks the key, and LocalStack derives the account from it. It is written out, so no shell can replace it.
   const isNeeded = request.active.some((each) => knownImageOf(each)?.role === "regional");
   return isMadeUp && isNeeded
     ? { AWS_ACCESS_KEY_ID: asLiteral(key) }

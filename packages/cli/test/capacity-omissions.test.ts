@@ -436,3 +436,16 @@ test("throttle events add to the consumed units at their own times", async () =>
     assert.equal(Math.round(measures.servedPerSecond!), (5 * 400 + 15 * 100 + 2 * 100) / 20);
   }
 });
+
+test("a capacity field that no variant applies is refused by name", async () => {
+  const planWith = (table: string, rest = "") => plan(`table: { key: [id, at], ${table} }\n${steady(80)}\n${rest}`, {});
+  for (const [table, message] of [
+    ["mode: on-demand, writeUnits: 5", /table\.writeUnits has no effect, because the table is on demand/],
+    ["writeUnits: 100, maxWrites: 5", /table\.maxWrites has no effect, because the table is provisioned/],
+    ["writeUnits: 100, indexes: { ByA: { key: [a], maxReads: 5 } }", /table\.indexes\.ByA\.maxReads has no effect/],
+    ["indexes: { ByA: { key: [id, a], local: true, warmWrites: 9000 } }", /ByA\.warmWrites .* a local index/],
+  ] as const) {
+    await assert.rejects(planWith(table), message);
+  }
+  await planWith("writeUnits: 100, maxWrites: 5", "vary: { table.mode: [provisioned, on-demand] }");
+});

@@ -9,6 +9,7 @@ import { estimateModel } from "@azimuth/simulation/capacity-model/estimate.ts";
 import { directionOf } from "@azimuth/simulation/capacity-model/source.ts";
 import type { ModelInput, ModelLimits } from "@azimuth/simulation/capacity-model/types.ts";
 import { daysMax, type CapacityFile, type PointSpec } from "../capacity-file/capacity-file.ts";
+import { checkCapacityFields } from "../capacity-file/unused-fields.ts";
 import { withScalingFiles } from "../capacity-scaling/scaling-files.ts";
 import { scalingReadings } from "../capacity-scaling/scaling-readings.ts";
 import type { AnyPoint, Experiment } from "../plan/experiment.ts";
@@ -76,6 +77,7 @@ export async function planCapacity(file: CapacityFile, files?: InputFiles): Prom
   }
   checkIndexNames(file, designs);
   checkKeyNames(file, points);
+  checkCapacityFields(file, points);
   const { name, description, variables, measures, repeat = 1, seed = 1 } = file;
   const experiment = { name, description, variables, repeat, seed, measures, points };
   const { memoryBytes } = estimateModelCost(experiment);

@@ -35,6 +35,27 @@ test("a zone's power interruption kills that zone once, and lists the other acti
   assert.deepEqual([drill.name, defaultTimeScale(drill)], ["Zone power interruption", 1 / 60]);
 });
 
+test("the loss of two zones is untested if they are one zone of the cluster", () => {
+  const untestedOf = (...targets: string[][]) => {
+    const cut = { actionId: "aws:network:disrupt-connectivity", parameters: { scope: "all", duration: "PT1M" } };
+    const drill = read(
+      Object.fromEntries(targets.map((_, at) => [`cut${at}`, { ...cut, targets: { Subnets: `t${at}` } }])),
+      Object.fromEntries(
+        targets.map((values, at) => [
+          `t${at}`,
+          { filters: [{ path: "AvailabilityZone", values }], selectionMode: "ALL" },
+        ]),
+      ),
+    );
+    return drill.template!.untested!.map(({ name, reason }) => `${name}: ${reason}`).join("\n");
+  };
+  assert.match(untestedOf(["us-east-1a", "us-east-1d"]), /^cut0: us-east-1a and us-east-1d are one zone here/);
+  assert.match(untestedOf(["use1-az2"], ["use1-az5"]), /^cut0: use1-az2 and use1-az5.*\ncut1: use1-az5 and use1-az2/);
+  assert.equal(untestedOf(["us-east-1a", "us-east-1e"]), "");
+  assert.equal(untestedOf(["us-east-1a"], ["use1-az4"]), "");
+  assert.equal(untestedOf([..."abcdef"].map((letter) => `us-east-1${letter}`)), "");
+});
+
 test("cross-region connectivity silences the other region, and pauses the replication of the tagged tables", () => {
   assert.deepEqual(
     readFisTemplate(example("cross-region-connectivity"), "file")?.steps.map(({ action: _name, ...step }) => step),

@@ -23,7 +23,7 @@ import {
   type FisTemplate,
 } from "./template.ts";
 import { readTemplateDocument, type TemplateFileOptions } from "./template-file.ts";
-import { otherRegion, type Translated } from "./translation.ts";
+import { otherRegion, zoneCount, zoneMergedWith, zonesOf, type Translated } from "./translation.ts";
 
 export interface TemplateOptions extends TemplateFileOptions {
   /** The names of the actions and alarms that the user leaves out. */
@@ -101,6 +101,9 @@ function translateAll(template: FisTemplate, { skip = [], hasInstances = false }
       differences.push(`The action ${name} is approximated: ${translation.differences.join("; ")}.`);
     }
   }
+  untested.push(
+    ...onMergedZones(template.actions.filter(({ name }) => translated.some(({ action }) => action === name))),
+  );
   const names = [...template.actions, ...alarms].map(({ name }) => name);
   const unknown = skip.find((name) => !names.includes(name));
   if (unknown !== undefined) {
@@ -110,6 +113,19 @@ function translateAll(template: FisTemplate, { skip = [], hasInstances = false }
     if (skip.includes(name)) differences.push(`The alarm ${name} is skipped: --skip names it.`);
   }
   return { translated, skipped, untested, differences, alarms: alarms.filter(({ name }) => !skip.includes(name)) };
+}
+
+/** Returns the actions whose zone the drill cannot tell from another, so that the loss of both would be that of one. */
+function onMergedZones(actions: readonly FisAction[]): readonly SkippedAction[] {
+  const namedBy = ({ target }: FisAction): readonly string[] =>
+    target === undefined || zonesOf(target.zones).length === zoneCount ? [] : target.zones;
+  const all = actions.flatMap(namedBy);
+  return actions.flatMap((action) => {
+    const zone = namedBy(action).find((each) => zoneMergedWith(each, all) !== undefined);
+    if (zone === undefined) return [];
+    const reason = `${zone} and ${zoneMergedWith(zone, all)} are one zone here; name two of the first three zones`;
+    return { name: action.name, actionId: action.actionId, reason };
+  });
 }
 
 /** Returns the time scale at which a template runs unless the user chooses one. */

@@ -43,6 +43,15 @@ export function zonesOf(names: readonly string[] = []): readonly string[] {
   return [...new Set(names.flatMap((name) => zoneOf(name) ?? []))];
 }
 
+/**
+ * Returns another of `names` that is a different zone on AWS, but the same one here. A name and an id are not compared,
+ * because each account pairs them differently.
+ */
+export function zoneMergedWith(name: string, names: readonly string[]): string | undefined {
+  const regionOf = (zone: string): string => zone.replace(/([a-z]|\d+)$/, "");
+  return names.find((other) => other !== name && regionOf(other) === regionOf(name) && zoneOf(other) === zoneOf(name));
+}
+
 /** Describes the difference if a fault at the endpoint stands for an action on some of the application's machines. */
 export function describeWidening({ target }: FisAction): readonly string[] {
   if (target === undefined) return [];

@@ -55,3 +55,27 @@ repeat: 1
   assert.match(stdout, /replicas moved +1 +1 +0%/);
   assert.match(stdout, /movedBytes was not measured in 1 run, because it needs simulated machines/);
 });
+
+test("the load kv reuses its own table on a running cluster, but stays out of an application's", (context) => {
+  const cwd = mkdtempSync(join(tmpdir(), "azimuth-experiment-"));
+  context.after(() => rmSync(cwd, { recursive: true, force: true }));
+  const azimuth = join(import.meta.dirname, "../../packages/cli/bin/azimuth.js");
+  writeFileSync(join(cwd, "kv.yaml"), "name: kv\nload: { kv: 20, reads: 0% }\nsteady: 1s\nrecovery: 0s\n");
+  writeFileSync(
+    join(cwd, "drills.mjs"),
+    `import { spawnSync } from "node:child_process";
+    import { DynamoDB } from ${JSON.stringify(import.meta.resolve("@aws-sdk/client-dynamodb"))};
+    const [db, TableName] = [new DynamoDB({}), "Items"];
+    const drill = () => spawnSync(process.execPath, [${JSON.stringify(azimuth)}, "drill", "run", "kv.yaml"], { encoding: "utf8" });
+    const count = async () => (await db.scan({ TableName, ConsistentRead: true })).Count;
+    const own = [drill().status, drill().status];
+    await db.putItem({ TableName, Item: { id: { S: "tea" } } });
+    const before = await count();
+    const { status, stdout } = drill();
+    console.log(JSON.stringify({ own, status, stdout, added: (await count()) - before }));`,
+  );
+  const command = [azimuth, "run", "--in-memory", "--", process.execPath, "drills.mjs"];
+  const result = JSON.parse(spawnSync(process.execPath, command, { cwd, encoding: "utf8" }).stdout);
+  assert.deepEqual([result.own, result.status, result.added], [[0, 0], 2, 0], result.stdout);
+  assert.match(result.stdout, /would write into your own table Items/);
+});

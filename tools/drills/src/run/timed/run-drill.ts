@@ -7,6 +7,7 @@ import { listText } from "@azimuth/foundation/text/words.ts";
 import { commandText, type RunningProgram } from "@azimuth/harness/programs/program.ts";
 import { checkerName, type RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { LoadSpec, RegionPlan } from "@azimuth/runs/loads/load-spec.ts";
+import { checkKvTable } from "@azimuth/runs/loads/kv-table.ts";
 import { LoadError, type RunningLoad } from "@azimuth/runs/loads/load.ts";
 import { makeGlobal } from "@azimuth/runs/loads/make-global.ts";
 import { LoadRunner } from "@azimuth/runs/loads/run-load.ts";
@@ -331,6 +332,8 @@ class DrillRun {
     }
     for (const { name, reason } of this.#drill.template?.untested ?? []) this.#noteUntested(name, reason);
     for (const difference of this.#drill.template?.differences ?? []) this.#addNote(difference);
+    // A drill with a setup may fill that table for its load.
+    if (load?.kv && load.kv.table === undefined && setup === undefined) await checkKvTable(this.#checker);
     if (setup !== undefined) {
       this.#enter("preparing", `Running the setup ${setup}.`);
       const start = (): RunningProgram => (this.#setup = startApplication(setup));

@@ -6,6 +6,7 @@ import { isThrottling } from "@azimuth/operator/signed-client.ts";
 import type { ItemKey } from "../../record/recorded-request.ts";
 import { keyChooser } from "../kv-distributions.ts";
 import { kvReaders, readKvLoad } from "../kv-fields.ts";
+import { kvKeyPrefix } from "../kv-table.ts";
 import { KvVersions } from "../kv-versions.ts";
 import type { KvOptions } from "../load-spec.ts";
 import { defaultTable, defineLoad, type Load, type LoadAudit, type LoadDeps } from "../load.ts";
@@ -185,7 +186,7 @@ async function readBatch(
 
 /** Returns the partition key of an item. */
 function idOf(key: number): string {
-  return `drill-kv-${key}`;
+  return `${kvKeyPrefix}${key}`;
 }
 
 function keyOf(key: number): { readonly id: { readonly S: string } } {

@@ -103,6 +103,44 @@ def test_a_fixture_ends_with_its_tables_in_all_regions(
     project.runpytest_subprocess(f"--azimuth-args={options}").assert_outcomes(passed=2)
 
 
+def test_a_fixture_ends_with_its_writes_to_the_tables_of_the_session(project: pytest.Pytester) -> None:
+    project.makepyfile("""
+        import pytest
+        from helpers import create_table
+
+        def contents(table): return {each["id"]: each["by"] for each in table.scan(ConsistentRead=True)["Items"]}
+        def put(table, by, *ids):
+            for id in ids: table.put_item(Item={"id": id, "by": by})
+
+        @pytest.fixture(scope="session")
+        def table(azimuth_cluster):
+            table = create_table("OfSession")
+            put(table, "session", "changed", "deleted")
+            return table
+
+        @pytest.fixture(scope="session")
+        def nested(table): put(table, "nested", "nested")
+
+        @pytest.fixture(scope="session")
+        def later(table): put(table, "later", "both")
+
+        @pytest.fixture(scope="class")
+        def rows(table, request):
+            put(table, "class", "changed", "added", "both")
+            table.delete_item(Key={"id": "deleted"})
+            request.getfixturevalue("nested")
+
+        class TestFirst:
+            def test_has_them(self, table, rows):
+                assert contents(table) == {"changed": "class", "added": "class", "both": "class", "nested": "nested"}
+            def test_begins_a_wider_fixture(self, rows, later): pass
+
+        def test_has_only_those_of_the_session(table):
+            assert contents(table) == {"changed": "session", "deleted": "session", "nested": "nested", "both": "later"}
+    """)
+    project.runpytest_subprocess().assert_outcomes(passed=3)
+
+
 def test_a_test_can_reset_and_restore(azimuth: Cluster, accounts: Any) -> None:
     accounts.put_item(Item={"id": "saved"})
     snapshot = azimuth.snapshot()

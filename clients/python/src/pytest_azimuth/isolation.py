@@ -1,7 +1,8 @@
-"""Keeps tests independent: a table lasts as long as the test or fixture that created it.
+"""Keeps tests independent: a table or an item lasts as long as the test or fixture that created it.
 
 A test ends with a restore of the snapshot from its start. A fixture of a wider scope cannot, because fixtures of
-different scopes do not end in the reverse order of their starts, so it deletes the tables that its setup created.
+different scopes do not end in the reverse order of their starts, so it deletes the tables that its setup created,
+and undoes the setup's writes to other tables.
 """
 
 from __future__ import annotations
@@ -12,6 +13,7 @@ from contextlib import contextmanager, suppress
 from .address import Address
 from .cluster import Cluster
 from .errors import AzimuthError
+from .items import Change, Contents, Place, changes_between, read_contents, undo
 from .request_log import RequestLog
 from .snapshots import Snapshot, Snapshots
 from .tables import drop_tables, list_tables
@@ -25,6 +27,8 @@ class Isolation:
         self._snapshots = snapshots
         self._fixture_tables: set[str] = set()
         self._before_test: Snapshot | None = None
+        # For each fixture that is being set up, the items that the fixtures which it requests have changed.
+        self._nested_changes: list[set[Place]] = []
 
     @contextmanager
     def test(self) -> Iterator[None]:
@@ -71,6 +75,34 @@ class Isolation:
         # A test that requests the fixture with getfixturevalue() must not take its tables from later tests.
         if created and self._before_test is not None:
             self._before_test = self._snapshots.take()
+
+    @contextmanager
+    def fixture_writes(self, scope: str, add_finalizer: Callable[[Callable[[], None]], None]) -> Iterator[None]:
+        """Undoes the writes of its block to the existing tables, after the fixture's own teardown."""
+        changes: dict[Place, Change] = {}
+        add_finalizer(lambda: undo(self._address, changes))
+        # No test follows the session. The reads could also use up a test's faults, or get those of a search.
+        is_needless = scope == "session" and not self._nested_changes
+        is_skipped = is_needless or self._before_test is not None or self._address.control_url is None
+        before = None if is_skipped else self._contents_if_reachable()
+        self._nested_changes.append(set())
+        try:
+            yield
+        finally:
+            nested = self._nested_changes.pop()
+        after = self._contents_if_reachable() if before is not None and before.tables else None
+        if before is None or after is None:
+            return
+        found = changes_between(before, after)
+        changes.update({place: change for place, change in found.items() if place not in nested})
+        for outer in self._nested_changes:
+            outer.update(found)
+
+    def _contents_if_reachable(self) -> Contents | None:
+        try:
+            return read_contents(self._address)
+        except AzimuthError:
+            return None
 
     def _tables_if_reachable(self) -> set[str] | None:
         """Returns None during a fault that stops all requests, which must not fail an unrelated fixture."""

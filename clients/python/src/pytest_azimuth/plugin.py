@@ -110,7 +110,8 @@ def pytest_fixture_setup(request: pytest.FixtureRequest) -> Generator[None, Any,
     # The fixture's teardown gets the variables of its setup, whichever test runs then. Finalizers run in reverse order.
     teardown = ExitStack()
     request.addfinalizer(teardown.close)
-    with session.isolation.fixture_setup(request.addfinalizer):
+    isolation = session.isolation
+    with isolation.fixture_setup(request.addfinalizer), isolation.fixture_writes(request.scope, request.addfinalizer):
         yield
     as_in_setup = session.needed(session.is_needed)
     request.addfinalizer(lambda: teardown.enter_context(as_in_setup))

@@ -22,7 +22,7 @@ _MEMBERS_BY_UPDATE = {"ReplicaUpdates": "Replicas", "GlobalTableWitnessUpdates":
 
 def list_tables(address: Address) -> set[str]:
     """Returns the names of the tables of all regions."""
-    return {name for region in _regions_of(address) for name in _tables_in(region)}
+    return {name for region in regions_of(address) for name in tables_in(region)}
 
 
 def drop_tables(address: Address, names: Iterable[str]) -> None:
@@ -33,8 +33,8 @@ def drop_tables(address: Address, names: Iterable[str]) -> None:
     deadline = time.monotonic() + DELETE_SECONDS
     left = set(names)
     while left and (left := left & list_tables(address)):
-        for region in _regions_of(address):
-            for name in sorted(left & _tables_in(region)):
+        for region in regions_of(address):
+            for name in sorted(left & tables_in(region)):
                 try:
                     _start_deletion(region, name)
                 except AzimuthError as error:
@@ -45,37 +45,37 @@ def drop_tables(address: Address, names: Iterable[str]) -> None:
             raise AzimuthError(f"The tables {', '.join(sorted(left))} still exist after {DELETE_SECONDS} s.")
 
 
-def _regions_of(address: Address) -> list[Address]:
+def regions_of(address: Address) -> list[Address]:
     """The cluster's endpoint forwards a request to the region for which it is signed."""
     return [replace(address, region=name) for name in address.endpoint_by_region] or [address]
 
 
-def _tables_in(address: Address) -> set[str]:
-    page = _call(address, "ListTables", {})
+def tables_in(address: Address) -> set[str]:
+    page = call(address, "ListTables", {})
     names = set(page["TableNames"])
     while "LastEvaluatedTableName" in page:
-        page = _call(address, "ListTables", {"ExclusiveStartTableName": page["LastEvaluatedTableName"]})
+        page = call(address, "ListTables", {"ExclusiveStartTableName": page["LastEvaluatedTableName"]})
         names.update(page["TableNames"])
     return names
 
 
 def _start_deletion(address: Address, name: str) -> None:
     """A strongly consistent global table must first become a regional table, by a request in one of its regions."""
-    table = _call(address, "DescribeTable", {"TableName": name})["Table"]
+    table = call(address, "DescribeTable", {"TableName": name})["Table"]
     if table.get("DeletionProtectionEnabled"):
-        _call(address, "UpdateTable", {"TableName": name, "DeletionProtectionEnabled": False})
+        call(address, "UpdateTable", {"TableName": name, "DeletionProtectionEnabled": False})
     if table.get("MultiRegionConsistency") != "STRONG":
-        _call(address, "DeleteTable", {"TableName": name})
+        call(address, "DeleteTable", {"TableName": name})
     elif all(address.region < replica["RegionName"] for replica in table.get("Replicas", ())):
         updates = {
             update: [{"Delete": {"RegionName": member["RegionName"]}} for member in table[members]]
             for update, members in _MEMBERS_BY_UPDATE.items()
             if table.get(members)
         }
-        _call(address, "UpdateTable", {"TableName": name, **updates})
+        call(address, "UpdateTable", {"TableName": name, **updates})
 
 
-def _call(address: Address, operation: str, members: dict[str, object]) -> Any:
+def call(address: Address, operation: str, members: dict[str, object]) -> Any:
     body = json.dumps(members).encode()
     headers = {
         "content-type": "application/x-amz-json-1.0",

@@ -4,6 +4,7 @@ import { test } from "node:test";
 import type { RequestSpec } from "../src/spec.ts";
 import { Arrivals } from "../src/traffic/arrivals.ts";
 import { mergeCookies, parseCookies } from "../src/traffic/cookies.ts";
+import { freshValueOf } from "../src/traffic/fresh-values.ts";
 import { parseExactly } from "../src/traffic/json.ts";
 import { fillMessage } from "../src/traffic/messages.ts";
 import { placeholdersIn } from "../src/traffic/placeholders.ts";
@@ -252,4 +253,18 @@ test("a path of words is no credential, unless its name says so", () => {
     "/reset/x8Kq27Lm",
     "/sun/shine",
   ]);
+});
+
+test("no two users get the same date, in one scenario or in several", () => {
+  const dates = Array.from({ length: 20 }, (_, scenario) => {
+    const arrivals = new Arrivals({ requests: [], journeys: [{ weight: 1 } as never] }, 987_654 + 15 * scenario);
+    return Array.from({ length: 500 }, () => {
+      const values = arrivals.take(0, new Map());
+      return freshValueOf(
+        { form: "date" },
+        { user: String(values.get("id")), ordinal: arrivals.ordinalOf(values), name: "day" },
+      );
+    });
+  }).flat();
+  assert.equal(new Set(dates).size, 10_000);
 });

@@ -22,11 +22,14 @@ interface Choice {
 const numberMax = 2 ** 31 - 1;
 /** The number of ids from which {shared} is chosen. */
 const sharedCount = 5;
+/** The seeds of two scenarios are 15 apart, which gives each of forty scenarios 60,000 ordinals of its own. */
+const ordinalsPerSeed = 4_000;
 
 export class Arrivals {
   readonly #seed: number;
   readonly #random: Random;
   readonly #choices: readonly Choice[];
+  readonly #firstNumber: number;
   readonly #sharedIds: readonly string[];
 
   constructor({ requests, journeys = [] }: Pick<GeneratedTraffic, "requests" | "journeys">, seed: number) {
@@ -44,6 +47,8 @@ export class Arrivals {
       })),
       ...journeys.map(({ weight }) => ({ weight, count: 0, saves: [], needs: [] })),
     ];
+    const span = Math.min(numberMax / 2, (this.#choices.length + 1) * userRequestsMax);
+    this.#firstNumber = 1 + createSeededRandom(`${seed} numbers`).integer(numberMax - Math.ceil(span));
     this.#sharedIds = Array.from({ length: sharedCount }, (_, nth) =>
       uuidOf(createSeededRandom(`${seed} shared ${nth}`)),
     );
@@ -80,11 +85,14 @@ export class Arrivals {
   /** Returns the values of a request's nth arrival, from 0. The position -1 is that of `before`. */
   valuesOf(position: number, nth: number, saved: Values): Values {
     const { length } = this.#choices;
-    const span = Math.min(numberMax / 2, (length + 1) * userRequestsMax);
-    const first = 1 + createSeededRandom(`${this.#seed} numbers`).integer(numberMax - Math.ceil(span));
     const random = createSeededRandom(`${this.#seed} ${position} ${nth}`);
     const [id, shared] = [uuidOf(random), this.#sharedIds[random.integer(sharedCount)] as string];
-    const number = first + nth * (length + 1) + position + 1;
+    const number = this.#firstNumber + nth * (length + 1) + position + 1;
     return new Map<string, Value>([["shared", shared], ["lbrace", "{"], ...saved, ["id", id], ["number", number]]);
+  }
+
+  /** Returns an arrival's position among all. Drills with nearby seeds share their tables, so they get other ranges. */
+  ordinalOf(values: Values): number {
+    return this.#seed * ordinalsPerSeed + Number(values.get("number")) - this.#firstNumber;
   }
 }

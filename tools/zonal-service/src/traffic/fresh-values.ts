@@ -5,11 +5,18 @@ import type { FreshSpec } from "../spec.ts";
 
 const [letters, digits] = ["abcdefghijklmnopqrstuvwxyz", "0123456789"];
 const [minuteMs, dayMinutes] = [60_000, 1_440];
-/** These days are in the future whenever a seed is repeated, and so many that two users seldom get the same. */
+/** These days are in the future whenever a seed is repeated. */
 const [firstDayMs, days] = [Date.UTC(2100, 0), 2_500_000];
+/** The distance between the days of successive users. It is coprime to `days`, and its golden ratio spreads them. */
+const dayStep = 1_545_083;
 
-/** `user` is the user's {id}. */
-export function freshValueOf(spec: FreshSpec, { user, name }: { user: string; name: string }): string | number {
+/** A user's {id}, and their position among all users (`Arrivals.ordinalOf`). */
+interface User {
+  readonly user: string;
+  readonly ordinal: number;
+}
+
+export function freshValueOf(spec: FreshSpec, { user, ordinal, name }: User & { name: string }): string | number {
   const [{ form, length = 16 }, random] = [spec, createSeededRandom(`${user} ${name}`)];
   const draw = (alphabet: string, count: number): string =>
     Array.from({ length: count }, () => alphabet.charAt(random.integer(alphabet.length))).join("");
@@ -22,9 +29,9 @@ export function freshValueOf(spec: FreshSpec, { user, name }: { user: string; na
     case "number":
       return 1e9 + random.integer(1e9);
     case "date":
-      return timeOf(user, (spec.length ?? 0) * dayMinutes).slice(0, "2100-01-01".length);
+      return timeOf({ user, ordinal }, (spec.length ?? 0) * dayMinutes).slice(0, "2100-01-01".length);
     case "time":
-      return timeOf(user, spec.length ?? 0).slice(0, "2100-01-01T00:00".length);
+      return timeOf({ user, ordinal }, spec.length ?? 0).slice(0, "2100-01-01T00:00".length);
     case "text":
       return draw(letters, length);
     case "capitals":
@@ -39,9 +46,9 @@ export function freshValueOf(spec: FreshSpec, { user, name }: { user: string; na
 }
 
 /** All dates of a user count from one moment, so that the end of a period follows its start. */
-function timeOf(user: string, laterMinutes: number): string {
-  const random = createSeededRandom(user);
-  const minutes = random.integer(days) * dayMinutes + random.integer(dayMinutes) + laterMinutes;
+function timeOf({ user, ordinal }: User, laterMinutes: number): string {
+  const day = ((ordinal % days) * dayStep) % days;
+  const minutes = day * dayMinutes + createSeededRandom(user).integer(dayMinutes) + laterMinutes;
   return new Date(firstDayMs + minutes * minuteMs).toISOString();
 }
 

@@ -132,7 +132,11 @@ export class Player {
   #freshOf(plan: JourneyPlan, given: Values): Values {
     const fresh = new Map([...given].filter(([name]) => arrivalNames.includes(name)));
     for (const [name, spec] of Object.entries(plan.fresh)) {
-      const value = freshValueOf(spec, { user: String(given.get("id")), name });
+      const value = freshValueOf(spec, {
+        user: String(given.get("id")),
+        ordinal: this.#arrivals.ordinalOf(given),
+        name,
+      });
       if (this.#sender.secretNames.has(name)) this.#deps.secrets.add(String(value));
       fresh.set(name, value);
     }

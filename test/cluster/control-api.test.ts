@@ -4,12 +4,15 @@ import assert from "node:assert/strict";
 import { after, before, beforeEach, test } from "node:test";
 import { DynamoDB, type CreateTableInput } from "@aws-sdk/client-dynamodb";
 import { DynamoDBStreams } from "@aws-sdk/client-dynamodb-streams";
+import { Kinesis } from "@aws-sdk/client-kinesis";
+import { KMS } from "@aws-sdk/client-kms";
 import { startCluster, type Cluster } from "@azimuth/cli/start-cluster.ts";
 import { createConsole } from "@azimuth/console/console.ts";
 import { findingTypes } from "@azimuth/drills/spec/ignore-rules.ts";
 import { catalogEntries } from "@azimuth/faults/catalog.ts";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
+import { eventually } from "../wait.ts";
 import { description, documentedRoutes, OpenApiClient, type Validated } from "./openapi-client.ts";
 
 let cluster: Cluster;
@@ -150,6 +153,50 @@ test("a restore returns items and definitions to the snapshot, and passes respon
   assert.deepEqual((await api.get("/api/snapshots")).snapshots, [saved]);
   await api.post("/api/snapshots/delete", { name: saved.name });
   await api.post("/api/snapshots/restore", { name: saved.name }, 404);
+});
+
+test("a restore returns a table's tags, policy, key, recovery and destination to the snapshot", async (context) => {
+  const [kinesis, kms] = [new Kinesis(cluster.clientOptions), new KMS(cluster.clientOptions)];
+  context.after(() => [kinesis, kms].forEach((client) => client.destroy()));
+  const ResourceArn = (await db.describeTable({ TableName })).Table?.TableArn;
+  const read = async () => ({
+    tags: (await db.listTagsOfResource({ ResourceArn })).Tags,
+    policy: await db.getResourcePolicy({ ResourceArn }).then(
+      ({ Policy }) => Policy,
+      ({ name }: Error) => name,
+    ),
+    key: (await db.describeTable({ TableName })).Table?.SSEDescription?.KMSMasterKeyArn,
+    days: (await db.describeContinuousBackups({ TableName })).ContinuousBackupsDescription
+      ?.PointInTimeRecoveryDescription?.RecoveryPeriodInDays,
+    destinations: (await db.describeKinesisStreamingDestination({ TableName })).KinesisDataStreamDestinations?.filter(
+      ({ DestinationStatus }) => DestinationStatus !== "DISABLED",
+    ),
+    items: await owners(),
+  });
+  const plain = await read();
+  await api.post("/api/snapshots", { name: "plain" });
+
+  await put("a");
+  await kinesis.createStream({ StreamName: "orders", ShardCount: 1 });
+  const StreamArn = (await kinesis.describeStream({ StreamName: "orders" })).StreamDescription?.StreamARN;
+  await db.enableKinesisStreamingDestination({ TableName, StreamArn });
+  await eventually(async () => assert.equal((await read()).destinations?.[0]?.DestinationStatus, "ACTIVE"));
+  await db.tagResource({ ResourceArn, Tags: [{ Key: "team", Value: "shop" }] });
+  const KMSMasterKeyId = (await kms.createKey({})).KeyMetadata?.Arn;
+  await db.updateTable({ TableName, SSESpecification: { Enabled: true, SSEType: "KMS", KMSMasterKeyId } });
+  const PointInTimeRecoverySpecification = { PointInTimeRecoveryEnabled: true, RecoveryPeriodInDays: 7 };
+  await db.updateContinuousBackups({ TableName, PointInTimeRecoverySpecification });
+  const readOnly = { Effect: "Deny", Principal: "*", Action: "dynamodb:BatchWriteItem", Resource: ResourceArn };
+  await db.putResourcePolicy({ ResourceArn, Policy: JSON.stringify({ Version: "2012-10-17", Statement: [readOnly] }) });
+  const equipped = await read();
+  await api.post("/api/snapshots", { name: "equipped" });
+
+  await api.post("/api/snapshots/restore", { name: "plain" });
+  assert.deepEqual(await read(), plain);
+  await api.post("/api/reset", { tables: "drop" });
+  await api.post("/api/snapshots/restore", { name: "equipped" });
+  assert.deepEqual(await read(), equipped);
+  for (const name of ["plain", "equipped"]) await api.post("/api/snapshots/delete", { name });
 });
 
 test("a restore recreates local and vector indexes, and a table whose definition has changed", async () => {

@@ -93,6 +93,9 @@ test("a strongly consistent table with a witness is restored and dropped", async
 test("a restore undoes writes to a global table in any region, and brings back its replicas", async () => {
   await createGlobalTable();
   await put(west, "Global", "a");
+  const ResourceArn = (await west.describeTable({ TableName: "Global" })).Table?.TableArn;
+  const Tags = [{ Key: "coast", Value: "west" }];
+  await west.tagResource({ ResourceArn, Tags });
   const snapshot = await cluster.snapshot();
   await Promise.all([put(east, "Global", "b"), put(west, "Global", "c")]);
   await cluster.restore(snapshot);
@@ -101,6 +104,7 @@ test("a restore undoes writes to a global table in any region, and brings back i
   assert.deepEqual(await contents(), ["", "", ""]);
   await cluster.restore(snapshot);
   assert.deepEqual(await contents(), ["Global(a)", "", "Global(a)"]);
+  assert.deepEqual((await west.listTagsOfResource({ ResourceArn })).Tags, Tags);
   await cluster.cut("us-west-2");
   await put(west, "Global", "d");
   await assert.rejects(cluster.snapshot(), /changes of Global in us-west-2 have not reached us-east-1/);

@@ -10,13 +10,20 @@ import {
   type Databases,
   type GlobalTable,
 } from "./global-tables.ts";
+import { readAttachments, restoreAttachments, type TableAttachments } from "./table-attachments.ts";
 import { dropTables, emptyTables, restoreTables, saveTables, type SavedTable } from "./table-data.ts";
 import { readSettings } from "./table-settings.ts";
 
 export interface SavedData {
   /** The tables that exist in one region only. */
   readonly byRegion: ReadonlyMap<string, readonly SavedTable[]>;
-  readonly globals: readonly (SavedTable & { readonly table: GlobalTable })[];
+  readonly globals: readonly SavedGlobalTable[];
+}
+
+interface SavedGlobalTable extends SavedTable {
+  readonly table: GlobalTable;
+  /** The attachments of the replicas in the other regions, which are each replica's own. */
+  readonly attachmentsByRegion: ReadonlyMap<string, TableAttachments | undefined>;
 }
 
 export class ClusterData {
@@ -63,9 +70,14 @@ export class ClusterData {
     for (const [database, names, region] of await this.#localTables(tables)) {
       byRegion.set(region, await save(database, names));
     }
-    const globals: SavedData["globals"][number][] = [];
+    const globals: SavedGlobalTable[] = [];
     for (const table of tables) {
-      globals.push(...(await save(homeOf(this.#databases, table), [table.name])).map((saved) => ({ ...saved, table })));
+      const attachmentsByRegion = new Map<string, TableAttachments | undefined>();
+      for (const region of table.regions.slice(1)) {
+        attachmentsByRegion.set(region, await readAttachments(this.#databases.get(region)!, table.name));
+      }
+      const [saved] = await save(homeOf(this.#databases, table), [table.name]);
+      if (saved !== undefined) globals.push({ ...saved, table, attachmentsByRegion });
     }
     return { byRegion, globals };
   }
@@ -81,12 +93,17 @@ export class ClusterData {
       else kept.push(same.table);
     }
     for (const [database, names, region] of await this.#localTables(kept)) {
-      await restoreTables(database, names, byRegion.get(region) ?? []);
+      await restoreTables(clock, database, names, byRegion.get(region) ?? []);
     }
-    for (const { table, settings, items } of globals) {
+    for (const { table, settings, attachments, attachmentsByRegion, items } of globals) {
       if (!kept.includes(table)) await createGlobalTable(clock, this.#databases, table, settings);
       const home = homeOf(this.#databases, table);
-      await home.write(table.name, writesBetween(await home.scan(settings), items));
+      await restoreAttachments({ clock, database: home }, table.name, attachments, async () =>
+        home.write(table.name, writesBetween(await home.scan(settings), items)),
+      );
+      for (const [region, own] of attachmentsByRegion) {
+        await restoreAttachments({ clock, database: this.#databases.get(region)! }, table.name, own);
+      }
     }
     await this.#replicate(globals.map(({ table }) => table));
   }

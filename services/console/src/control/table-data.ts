@@ -1,12 +1,15 @@
 // Empties, drops, saves and restores tables of one region, with ordinary requests. The writes are replicated, indexed
 // and written to streams like an application's. None of this is atomic: the application should be idle meanwhile.
+import type { Clock } from "@azimuth/foundation/clock.ts";
 import { writesBetween, type Database, type Items } from "@azimuth/harness/data/database.ts";
 import { canonical, keyOf } from "@azimuth/harness/data/item.ts";
 import { ControlError } from "./control-error.ts";
+import { readAttachments, restoreAttachments, type TableAttachments } from "./table-attachments.ts";
 import { createTable, describe, keyNamesOf, readSettings, type TableSettings } from "./table-settings.ts";
 
 export interface SavedTable {
   readonly settings: TableSettings;
+  readonly attachments: TableAttachments | undefined;
   readonly items: Items;
   /** The size of the items as JSON. */
   readonly bytes: number;
@@ -65,13 +68,14 @@ export async function saveTables(
       }
       for (const item of page) items.set(canonical(keyOf(item, settings.keyNames)), item);
     }
-    saved.push({ settings, items, bytes });
+    saved.push({ settings, attachments: await readAttachments(database, name), items, bytes });
   });
   return saved.toSorted((one, other) => (one.settings.name < other.settings.name ? -1 : 1));
 }
 
 /** Deletes the tables that were not saved, recreates those whose settings differ, and writes the items that differ. */
 export async function restoreTables(
+  clock: Clock,
   database: Database,
   existing: readonly string[],
   saved: readonly SavedTable[],
@@ -81,7 +85,7 @@ export async function restoreTables(
     database,
     existing.filter((name) => !savedByName.has(name)),
   );
-  await forEachTable(saved, async ({ settings, items }) => {
+  await forEachTable(saved, async ({ settings, attachments, items }) => {
     const { name } = settings;
     const current = existing.includes(name) ? await readSettings(database, name) : undefined;
     const isKept = JSON.stringify(current) === JSON.stringify(settings);
@@ -89,7 +93,9 @@ export async function restoreTables(
       if (existing.includes(name)) await database.deleteTable(name);
       await createTable(database, settings);
     }
-    await database.write(name, writesBetween(isKept ? await database.scan(settings) : new Map(), items));
+    await restoreAttachments({ clock, database }, name, attachments, async () =>
+      database.write(name, writesBetween(isKept ? await database.scan(settings) : new Map(), items)),
+    );
   });
 }
 

@@ -31,6 +31,7 @@ import { createRealSpanRecorder } from "@azimuth/tracing/recording/real-span-rec
 import { parseRouterArguments, type RouterArguments } from "./arguments.ts";
 import { createRealFunctions } from "@azimuth/aws-services/lambda/functions/real-functions.ts";
 import { ClientPorts, type ClientPort } from "./ports/client-ports.ts";
+import { clientTokenRoutes } from "./client-token-routes.ts";
 import { createHttpServer } from "./http-server.ts";
 import { createSignalMetrics } from "./metrics/signal-metrics.ts";
 import { createForwarder } from "./other-services/real-forwarder.ts";
@@ -194,6 +195,7 @@ function adminRoutes(
   const measureRequests = createSignalMetrics(metrics, router.metrics.totals, router.recorder);
   const measureLinks = createLinkMetrics(metrics);
   return {
+    ...clientTokenRoutes(router.clientTokens),
     "GET /health": () => ({
       status: router.isReady() ? 200 : 503,
       json: { ready: router.isReady(), state: router.state(), setupPort: ports.setupPort },

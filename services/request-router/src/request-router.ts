@@ -16,6 +16,7 @@ import type { Member } from "@azimuth/foundation/members.ts";
 import type { Metrics } from "@azimuth/foundation/metrics.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { createGlobalTables } from "@azimuth/global-tables/global-tables.ts";
+import { createClientTokens, type ClientTokens } from "@azimuth/cluster/client/client-tokens.ts";
 import type { BatchDispatcher } from "@azimuth/cluster/delivery/dispatch.ts";
 import type { ClusterMap } from "@azimuth/cluster/map/cluster-map.ts";
 import { routerOperations } from "@azimuth/operations/registry.ts";
@@ -146,6 +147,7 @@ export interface RequestRouter {
   /** Undefined unless the cluster has several regions. */
   readonly replication: ReplicationRecords | undefined;
   readonly readers: StreamReaders;
+  readonly clientTokens: ClientTokens;
   /** Returns the capacity that tables and indexes have consumed. */
   usage(): readonly TableOrIndexUsage[];
   stop(done: () => void): void;
@@ -184,6 +186,7 @@ export function createRequestRouter(deps: RequestRouterDeps, config: RequestRout
     recorder,
     readers,
     reached,
+    clientTokens: createClientTokens(cluster),
     metrics: routerMetrics,
     replication: globalTables && { arrivals, report: () => globalTables.eventual.report() },
     handleOther: (request) => handleServiceRequest(serviceDeps, request),

@@ -2,6 +2,7 @@
 // (transaction-coordinator.ts, transaction-reader.ts); this file connects it to the router's dispatcher. The ledger,
 // the system table that decides transactions, is created with the first transaction.
 import { hash } from "node:crypto";
+import { tokenInGeneration } from "@azimuth/cluster/client/client-tokens.ts";
 import { ensureSystemTable } from "@azimuth/cluster/client/ensure-table.ts";
 import { toHex } from "@azimuth/foundation/bytes.ts";
 import type { NewTable } from "@azimuth/model/table-commands.ts";
@@ -41,7 +42,7 @@ export async function executeTransactWrite(
   const { random, doubtedPartitionOf } = deps;
   const clock = requestClock(deps.clock, context.permit);
   const { deadline } = context;
-  const { tableId: ledger } = await findLedger(deps, context);
+  const ledger = await findLedger(deps, context);
   const deliver = (command: Parameters<typeof deps.dispatcher.write>[0], until: number): Promise<DeliveryResult> =>
     promised<DispatchResult>((done) => {
       const step = { deadline: until, requestToken: noToken, firstAttempt: 0, isPreliminary: precedesLocks(command) };
@@ -52,10 +53,10 @@ export async function executeTransactWrite(
   const result = await runTransaction(
     { clock, random, deliver, wasDeleted, isAbandoned, doubtedPartitionOf },
     {
-      id: idOf(deps, plan, context),
+      id: idOf(deps, ledger, plan, context),
       payloadHash: plan.payloadHash,
       parts: plan.parts,
-      ledger,
+      ledger: ledger.tableId,
       deadline,
       attempt: { call: toHex(context.requestToken), number: context.firstAttempt },
     },
@@ -104,8 +105,13 @@ export async function executeTransactGet(
 }
 
 /** Returns the transaction ID: derived from the client token if there is one, otherwise the request's own token. */
-function idOf(deps: PipelineDeps, { clientToken }: TransactWritePlan, { requestToken }: DispatchContext): Uint8Array {
+function idOf(
+  deps: PipelineDeps,
+  ledger: TableDefinition,
+  { clientToken }: TransactWritePlan,
+  { requestToken }: DispatchContext,
+): Uint8Array {
   if (clientToken === undefined) return requestToken;
-  const digest = hash("sha256", `${deps.parseContext.accountId}\n${clientToken}`, "buffer");
+  const digest = hash("sha256", `${deps.parseContext.accountId}\n${tokenInGeneration(ledger, clientToken)}`, "buffer");
   return Uint8Array.from(digest.subarray(0, idBytes));
 }

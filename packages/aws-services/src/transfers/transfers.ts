@@ -12,6 +12,7 @@ import type { TableCommandOutcome } from "@azimuth/model/table-commands.ts";
 import type { ExportJob, ExportSpec } from "@azimuth/operations/transfers/export-job.ts";
 import type { ImportJob, ImportSpec } from "@azimuth/operations/transfers/import-job.ts";
 import type { TransferOutcome, TransferRequest } from "@azimuth/operations/transfers/transfer-plan.ts";
+import { tokenInGeneration, transfersTableName } from "@azimuth/cluster/client/client-tokens.ts";
 import { SystemTable, type SystemTableDeps } from "@azimuth/cluster/client/system-table.ts";
 import type { LeasedJob } from "./leased-job.ts";
 import { JobRunner } from "./job-runner.ts";
@@ -53,6 +54,7 @@ const idDigits = 14;
 
 export class Transfers {
   readonly #deps: TransfersDeps & Pick<SystemTableDeps, "parseContext">;
+  readonly #table: SystemTable;
   readonly #store: JobStore;
   readonly #tables: NewTables;
   readonly #runner: JobRunner;
@@ -60,10 +62,11 @@ export class Transfers {
   constructor(given: TransfersDeps) {
     const { region, accountId } = given;
     const deps = { ...given, random: given.random.split("transfers"), parseContext: { region, accountId } };
-    const table = new SystemTable(deps, { name: "$transfers", timeToLive: "expires" });
+    const table = new SystemTable(deps, { name: transfersTableName, timeToLive: "expires" });
     const store = new JobStore(new ConsumersTable(table));
     const tables = new NewTables(deps);
     this.#deps = deps;
+    this.#table = table;
     this.#store = store;
     this.#tables = tables;
     const ended = deps.metrics.counter("azimuth_transfers_total", "Ended exports and imports", ["kind", "status"]);
@@ -185,7 +188,10 @@ export class Transfers {
     job: Job,
     { token: clientToken, digest }: { readonly token: string | undefined; readonly digest: string },
   ): Promise<Begun> {
-    const token = clientToken === undefined ? undefined : `${kind}/${hash("sha256", clientToken)}`;
+    const token =
+      clientToken === undefined
+        ? undefined
+        : `${kind}/${hash("sha256", tokenInGeneration(this.#table.table, clientToken))}`;
     const known = token === undefined ? undefined : await this.#store.token(token);
     const before = known && (await this.#store.find(known.id))?.job;
     if (known !== undefined && before !== undefined && !this.#hasTokenExpired(before as ImportJob | ExportJob)) {

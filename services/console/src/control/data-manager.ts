@@ -10,6 +10,7 @@ import { awaitReplicas, awaitRequests, awaitService } from "./await-cluster.ts";
 import { ClusterData, type SavedData } from "./cluster-data.ts";
 import { ControlError } from "./control-error.ts";
 import { dropDeletedTables } from "./drop-deleted-tables.ts";
+import { forgetClientTokens } from "./forget-client-tokens.ts";
 import type { Observations, ObservationsDeps } from "./observations.ts";
 import { openDatabase, openForDeclaredTables } from "./open-database.ts";
 import { readMembers, readOptionalText, readText } from "./read-members.ts";
@@ -82,6 +83,7 @@ export class DataManager {
       const mayHaveDeleted = status.deletedTables !== undefined || (action === "drop" && tables.length > 0);
       if (action !== "keep" && mayHaveDeleted) await dropDeletedTables(deps, sources);
       const items = action === "empty" ? await data.empty() : 0;
+      if (action !== "keep") await forgetClientTokens(deps, sources);
       const declared = action === "keep" ? [] : (deps.declaredTables?.() ?? []);
       if (declared.length > 0) {
         const client = openForDeclaredTables(deps, await this.#service(status));
@@ -124,6 +126,7 @@ export class DataManager {
       const { summary, saved } = this.#find(body);
       const [data] = await Promise.all([this.#open(), awaitRequests(this.#deps, this.#sources)]);
       await data.restore(saved);
+      await forgetClientTokens(this.#deps, this.#sources);
       await awaitReplicas(this.#deps);
       return summary;
     });

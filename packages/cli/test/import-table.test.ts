@@ -149,26 +149,54 @@ test("a request file of BatchWriteItem is imported, and a table is chosen among 
   );
 });
 
-test("a Workbench model gives its items, those of its facets, and its key", async () => {
+test("a Workbench model gives its items, those of its facets, its key and its indexes", async () => {
   const table = {
     TableName: "Shop",
     KeyAttributes: { PartitionKey: { AttributeName: "id", AttributeType: "N" } },
-    GlobalSecondaryIndexes: [{ IndexName: "byTag" }],
+    GlobalSecondaryIndexes: [
+      {
+        IndexName: "byTag",
+        KeyAttributes: {
+          PartitionKey: { AttributeName: "tag", AttributeType: "S" },
+          SortKey: { AttributeName: "id", AttributeType: "N" },
+        },
+        Projection: { ProjectionType: "KEYS_ONLY" },
+      },
+    ],
     TableData: [first],
     TableFacets: [{ FacetName: "Plain", TableData: [second] }],
   };
   for (const text of spellingsOf({ ModelName: "Shop", ModelMetadata: { Version: "1.0" }, DataModel: [table] })) {
     const service = new FakeService();
-    assert.match(
-      await importFile(service, "model.json", text),
-      /without the model's indexes: byTag[^]*2 items imported/,
-    );
+    assert.match(await importFile(service, "model.json", text), /2 items imported/);
+    const { AttributeDefinitions, GlobalSecondaryIndexes } = JSON.parse(JSON.stringify(service.table));
+    const KeySchema = [
+      { AttributeName: "tag", KeyType: "HASH" },
+      { AttributeName: "id", KeyType: "RANGE" },
+    ];
+    assert.deepEqual(GlobalSecondaryIndexes, [
+      { IndexName: "byTag", KeySchema, Projection: { ProjectionType: "KEYS_ONLY" } },
+    ]);
+    assert.equal(AttributeDefinitions.length, 2);
     assert.deepEqual(JSON.parse(JSON.stringify(service.items)), [first, second]);
     assert.match(JSON.stringify(service.table), /"AttributeName":"id","AttributeType":"N"/);
   }
   assert.deepEqual(await imported("items.jsonl", '{"ModelName":"a"}\n', "--key", "ModelName"), [
     { ModelName: { S: "a" } },
   ]);
+});
+
+test("a long number keeps its digits in every format", async () => {
+  const N = "12345678901234567890";
+  for (const [file, text] of [
+    ["items.jsonl", `{"id": "a", "n": ${N}}`],
+    ["items.json", `[{"id": "a", "n": ${N}}]`],
+    ["items.ion", `{Item: {id: "a", n: ${N}}}`],
+    ["items.ion", `{Item: {id: "a", n: ${N}.}}`],
+    ["items.csv", `id,n:N\na,${N}\n`],
+  ] as const) {
+    assert.deepEqual(await imported(file, text, "--key", "id"), [{ id: { S: "a" }, n: { N } }], text);
+  }
 });
 
 test("the CSV download of the AWS console keeps its lists, maps, sets and types", async () => {

@@ -55,10 +55,30 @@ test("prices with a decimal comma or separated thousands are no versions", async
 });
 
 test("the import says which number makes a column text because it may be a version", async () => {
-  assert.deepEqual(await read({ Price: ["2.5", "3.25", "10.50"] }), {
-    Price: ["S 2.5", "S 3.25", "S 10.50"],
-    notes: ['"Price" is text, because row 4 has "10.50"'],
+  assert.deepEqual(await read({ A: ["3.10", "2.7", "3.9"] }), {
+    A: ["S 3.10", "S 2.7", "S 3.9"],
+    notes: ['"A" is text, because row 2 has "3.10"'],
   });
+  assert.deepEqual(await read({ A: ["2.5", "3.25", "10.50"] }), {
+    A: ["N 2.5", "N 3.25", "N 10.5"],
+    notes: ['"A" has numbers, so "10.50" in row 4 is 10.5'],
+  });
+});
+
+test("decimals are numbers as programs and people write them", async () => {
+  for (const [cells, numbers] of [
+    ["12.75 980.0 3.5", "12.75 980 3.5"],
+    ["12.75 980.00 3.5 7", "12.75 980 3.5 7"],
+    ["1.10 1.25 7", "1.1 1.25 7"],
+    ["1.10 1.9 4.05", "1.1 1.9 4.05"],
+    ["1.10 1.9 -2.5", "1.1 1.9 -2.5"],
+    ["0.30000000000000004 52.520006599999995 -0.0", "0.30000000000000004 52.520006599999995 0"],
+  ] as const) {
+    const A = numbers.split(" ").map((number) => `N ${number}`);
+    for (const separator of [",", ";"])
+      assert.deepEqual(await read({ A: cells.split(" ") }, {}, separator), { A, notes: [] });
+  }
+  assert.deepEqual((await read({ A: ["12345678901234567890"] }))["A"], ["S 12345678901234567890"]);
 });
 
 test("beside decimal commas, points are in numbers only between thousands", async () => {

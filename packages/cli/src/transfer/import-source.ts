@@ -121,9 +121,9 @@ export class Source {
     }
   }
 
-  /** The names of the table's indexes in a Workbench model. */
-  get indexNames(): readonly string[] {
-    return this.#table?.indexNames ?? [];
+  /** The table's indexes in a Workbench model. */
+  get indexes(): DocumentTable["indexes"] {
+    return this.#table?.indexes ?? [];
   }
 
   async rows(

@@ -51,12 +51,20 @@ export async function importTable(
     if (key === undefined) {
       throw new CommandError(`There is no table ${table}. To create it, add --key Id, or --key Artist,Year:N.`);
     }
-    if (found === undefined && source.indexNames.length > 0) {
-      progress.note(`${table} is created without the model's indexes: ${source.indexNames.join(", ")}.`);
-    }
+    const { indexes } = source;
     const rows = await source.rows({ key, indexKeys: found?.attributes ?? [] }, progress);
     const errorsPath = `${path === "-" ? resolve(folder, "stdin") : path}.errors`;
-    return await writeRows(rows, { client, table, key, isNew: found === undefined, input, progress, errorsPath, skip });
+    return await writeRows(rows, {
+      client,
+      table,
+      key,
+      indexes,
+      isNew: found === undefined,
+      input,
+      progress,
+      errorsPath,
+      skip,
+    });
   } catch (error) {
     if (!(error instanceof FileProblem)) throw error;
     throw new CommandError(`${command.file}: ${error.message}. Nothing was imported.`);
@@ -70,6 +78,7 @@ interface Target {
   readonly client: TableClient;
   readonly table: string;
   readonly key: KeySchema;
+  readonly indexes: Source["indexes"];
   /** Whether to create the table: before the first valid item, or at the end of a file without rows. */
   readonly isNew: boolean;
   readonly input: InputFile;
@@ -98,7 +107,7 @@ async function writeRows(rows: AsyncIterable<ReadRow>, target: Target): Promise<
   const write = async (row: ReadRow): Promise<void> => {
     const checked = "problem" in row ? row : checkItem(row, key, handled);
     if ("problem" in checked) return errors.add(checked);
-    if (!exists) await createTable(client, table, key);
+    if (!exists) await createTable(client, table, key, target.indexes);
     exists = true;
     seen.see(checked.key, checked.place);
     await writer.put(checked, checked.bytes);
@@ -116,7 +125,7 @@ async function writeRows(rows: AsyncIterable<ReadRow>, target: Target): Promise<
     }
     isReading = false;
     await writer.end();
-    if (!exists && !isStopped && errors.count === 0) await createTable(client, table, key);
+    if (!exists && !isStopped && errors.count === 0) await createTable(client, table, key, target.indexes);
   } catch (error) {
     const done = Math.max(skip, Math.min(handled, await writer.abandon()));
     errors.end();

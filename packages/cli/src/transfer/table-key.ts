@@ -2,6 +2,7 @@
 import { setTimeout as wait } from "node:timers/promises";
 import type { KeyType } from "@azimuth/model/attribute-value.ts";
 import type { KeyAttribute, KeySchema } from "@azimuth/model/table.ts";
+import type { DocumentIndex } from "@azimuth/transfer/json/table-documents.ts";
 import { CommandError } from "../command-error.ts";
 import { RequestError, type TableClient } from "./table-client.ts";
 import type { KeyAttributeSpec } from "./transfer-input.ts";
@@ -58,14 +59,28 @@ export function checkSameKey(table: string, key: KeySchema, given: readonly KeyA
 }
 
 /** Resolves when the table is ACTIVE. */
-export async function createTable(client: TableClient, table: string, { partition, sort }: KeySchema): Promise<void> {
-  const attributes = sort === undefined ? [partition] : [partition, sort];
+export async function createTable(
+  client: TableClient,
+  table: string,
+  { partition, sort }: KeySchema,
+  indexes: readonly DocumentIndex[],
+): Promise<void> {
+  const key = { partition: [partition], sort: sort === undefined ? [] : [sort] };
+  const used = [key, ...indexes].flatMap((each) => [...each.partition, ...each.sort]);
+  // CreateTable rejects an attribute that stays in the list with two types.
+  const attributes = [...new Map(used.map((each) => [`${each.type} ${each.name}`, each])).values()];
+  const GlobalSecondaryIndexes = indexes.map((index) => ({
+    IndexName: index.name,
+    KeySchema: keySchemaOf(index),
+    Projection: index.projection,
+  }));
   try {
     await client.call("CreateTable", {
       TableName: table,
       BillingMode: "PAY_PER_REQUEST",
       AttributeDefinitions: attributes.map(({ name, type }) => ({ AttributeName: name, AttributeType: type })),
-      KeySchema: attributes.map(({ name }, at) => ({ AttributeName: name, KeyType: at === 0 ? "HASH" : "RANGE" })),
+      KeySchema: keySchemaOf(key),
+      ...(indexes.length > 0 && { GlobalSecondaryIndexes }),
     });
   } catch (error) {
     // An earlier attempt whose response was lost may have created the table.
@@ -77,4 +92,11 @@ export async function createTable(client: TableClient, table: string, { partitio
     if (Table.TableStatus === "ACTIVE") return;
     await wait(pollMs);
   }
+}
+
+function keySchemaOf({ partition, sort }: Pick<DocumentIndex, "partition" | "sort">): readonly object[] {
+  return [
+    ...partition.map(({ name }) => ({ AttributeName: name, KeyType: "HASH" })),
+    ...sort.map(({ name }) => ({ AttributeName: name, KeyType: "RANGE" })),
+  ];
 }

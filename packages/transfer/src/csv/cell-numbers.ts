@@ -1,6 +1,6 @@
 // Parses numbers as spreadsheets write them: with a decimal point or a decimal comma, and optionally with thousands
-// separators. Cells that only look like numbers stay text: 007, 1e5, +49151, 00:15, 1.2.3, and numbers with more digits
-// than a spreadsheet keeps, which are usually identifiers.
+// separators. Cells that only look like numbers stay text: 007, 1e5, +49151, 00:15, 1.2.3, and whole numbers with more
+// digits than a spreadsheet keeps, which are usually identifiers.
 export type DecimalMark = "." | ",";
 
 export interface CellNumber {
@@ -16,6 +16,8 @@ export interface CellNumber {
 
 /** The number of significant digits that a spreadsheet preserves. */
 const sheetDigitsMax = 15;
+/** The number of digits that DynamoDB stores. A program writes a float with up to 17, as in 0.30000000000000004. */
+const storedDigitsMax = 38;
 
 const patterns: Readonly<Record<DecimalMark, RegExp>> = { ".": pattern(",", "\\."), ",": pattern(".", ",") };
 
@@ -31,7 +33,9 @@ export function readCellNumber(cell: string, mark: DecimalMark): CellNumber | un
   const [, minus = "", simple, grouped, separator, decimals = ""] = match;
   const whole = simple ?? (grouped as string).replaceAll(/\D/g, "");
   const digits = whole + decimals;
-  if (digits.length > sheetDigitsMax || (minus !== "" && /^0*$/.test(digits))) return undefined;
+  const isFloat = mark === "." && simple !== undefined && decimals !== "";
+  if (digits.length > (isFloat ? storedDigitsMax : sheetDigitsMax)) return undefined;
+  if (minus !== "" && !isFloat && /^0*$/.test(digits)) return undefined;
   return {
     plain: `${minus && "-"}${whole}${decimals === "" ? "" : `.${decimals}`}`,
     isGrouped: grouped !== undefined,

@@ -3,6 +3,7 @@
 import { documentKind } from "./console-cells.ts";
 import { isGuarded, isMarkedCell } from "./text-escaping.ts";
 import { isShortened, readCellNumber, type CellNumber, type DecimalMark } from "./cell-numbers.ts";
+import { VersionGuess } from "./version-guess.ts";
 
 export type GuessedType =
   /** `because` is the cell that made a mostly numeric column text. */
@@ -10,7 +11,8 @@ export type GuessedType =
   | { readonly kind: "boolean" }
   /** Lists and maps as the AWS console writes them. */
   | { readonly kind: "document" }
-  | { readonly kind: "number"; readonly mark: DecimalMark }
+  /** `mayBeVersion` is a cell whose last zero would matter if the column had versions. */
+  | { readonly kind: "number"; readonly mark: DecimalMark; readonly mayBeVersion?: Cell }
   /** An ambiguous cell. `choices` are its interpretations. */
   | { readonly kind: "unclear"; readonly cell: Cell; readonly choices: readonly string[] };
 
@@ -35,6 +37,7 @@ export class ColumnGuess {
   /** The first cell that is neither a number nor a boolean. */
   #text: Cell | undefined;
   readonly #interpretations = { ".": new Interpretation(), ",": new Interpretation() };
+  readonly #versions = new VersionGuess<Cell>();
   /** The first cell whose value differs between a decimal point and a decimal comma. */
   #ambiguous: Cell | undefined;
   /** The first cell that may be a number or text, such as 4.9E+10 or 555 123. */
@@ -70,6 +73,7 @@ export class ColumnGuess {
     this.#numbers++;
     this.#interpretations["."].see(point, { row, text });
     this.#interpretations[","].see(comma, { row, text });
+    this.#versions.see(text, { row, text });
     if (point && comma && point.plain !== comma.plain) this.#ambiguous ??= { row, text };
     const { isSpaced, decimals, plain } = (point ?? comma) as CellNumber;
     if (!isSpaced || decimals > 0) return;
@@ -90,8 +94,9 @@ export class ColumnGuess {
     if (only === undefined) return { kind: "text" };
     const mark = marks.length === 1 || this.#ambiguous === undefined ? only : fileMark;
     if (mark === undefined) return this.#unclearMark(this.#ambiguous as Cell);
-    const version = mark === "." ? this.#interpretations[mark].version : undefined;
-    return version === undefined ? { kind: "number", mark } : { kind: "text", because: version };
+    const version = mark === "." ? this.#versions.result() : undefined;
+    if (version?.isLikely === true) return { kind: "text", because: version.cell };
+    return { kind: "number", mark, ...(version && { mayBeVersion: version.cell }) };
   }
 
   get firstText(): Cell | undefined {
@@ -140,27 +145,11 @@ class Interpretation {
   /** The first cell that is not a number with this mark. */
   firstNonNumber: Cell | undefined;
   isGrouped = false;
-  #decimalsMin = Infinity;
-  #decimalsMax = 0;
-  #endingInZero: Cell | undefined;
+  hasDecimals = false;
 
   see(number: CellNumber | undefined, cell: Cell): void {
     if (number === undefined) return void (this.firstNonNumber ??= cell);
-    this.#decimalsMin = Math.min(this.#decimalsMin, number.decimals);
-    this.#decimalsMax = Math.max(this.#decimalsMax, number.decimals);
+    this.hasDecimals ||= number.decimals > 0;
     this.isGrouped ||= number.isGrouped;
-    if (number.decimals > 0 && number.plain.endsWith("0")) this.#endingInZero ??= cell;
-  }
-
-  get hasDecimals(): boolean {
-    return this.#decimalsMax > 0;
-  }
-
-  /**
-   * A cell that suggests version numbers, if any. With a decimal point, 1.50 beside 2.75 is a price; 1.10 beside 1.9
-   * may be a version, which a number would not keep. Versions have no separators between thousands.
-   */
-  get version(): Cell | undefined {
-    return this.isGrouped || this.#decimalsMin === this.#decimalsMax ? undefined : this.#endingInZero;
   }
 }

@@ -143,6 +143,10 @@ function planColumns(
     }
     if (found.kind === "number") {
       if (found.mark === ",") notes.push(`${shown(name)} has decimal commas`);
+      if (found.mayBeVersion !== undefined) {
+        const { row, text } = found.mayBeVersion;
+        notes.push(`${shown(name)} has numbers, so ${shown(text)} in row ${row} is ${parseNumber(text)}`);
+      }
       return { ...column, type: "N", mark: found.mark };
     }
     if (found.kind === "text" && found.because !== undefined) {

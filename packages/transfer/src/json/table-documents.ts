@@ -15,8 +15,17 @@ export interface DocumentTable {
   readonly name: string;
   /** The key schema, which only a Workbench model has. */
   readonly key?: KeySchema | undefined;
-  readonly indexNames: readonly string[];
+  readonly indexes: readonly DocumentIndex[];
   readonly rows: readonly ReadRow[];
+}
+
+/** A global index of a Workbench model. It is not validated. */
+export interface DocumentIndex {
+  readonly name: string;
+  readonly partition: readonly KeyAttribute[];
+  readonly sort: readonly KeyAttribute[];
+  /** The Projection of CreateTable. */
+  readonly projection: Json;
 }
 
 const prefixLength = 64 * 1024;
@@ -67,7 +76,7 @@ function tablesOfRequests(documents: readonly JsonObject[]): readonly DocumentTa
       }
     }
   }
-  return Array.from(rowsByTable, ([name, rows]) => ({ name, rows, indexNames: [] }));
+  return Array.from(rowsByTable, ([name, rows]) => ({ name, rows, indexes: [] }));
 }
 
 function tableOfModel(table: JsonObject): DocumentTable {
@@ -80,8 +89,19 @@ function tableOfModel(table: JsonObject): DocumentTable {
   return {
     name,
     key: partition && { partition, sort: keyAttributeIn(keys["SortKey"]) },
-    indexNames: listIn(table["GlobalSecondaryIndexes"]).map((index) => textIn(objectIn(index)["IndexName"])),
+    indexes: listIn(table["GlobalSecondaryIndexes"]).map(objectIn).map(indexOfModel),
     rows: [...rowsIn(table, name), ...facets.flatMap((each) => rowsIn(each, `facet ${textIn(each["FacetName"])}`))],
+  };
+}
+
+function indexOfModel(index: JsonObject): DocumentIndex {
+  const attributes = (role: string): readonly KeyAttribute[] =>
+    [objectIn(index["KeyAttributes"])[role]].flat().flatMap((json) => keyAttributeIn(json) ?? []);
+  return {
+    name: textIn(index["IndexName"]),
+    partition: attributes("PartitionKey"),
+    sort: attributes("SortKey"),
+    projection: index["Projection"] ?? { ProjectionType: "ALL" },
   };
 }
 

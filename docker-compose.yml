@@ -204,7 +204,7 @@ services:
       AZIMUTH_ENDPOINT: "http://127.0.0.1:${AZIMUTH_PORT:-8000}"
       AZIMUTH_PUBLISHED_CONSOLE: "http://127.0.0.1:${AZIMUTH_CONSOLE_PORT:-8080}"
     ports: ["127.0.0.1:${AZIMUTH_PORT:-8000}:8000"]
-    volumes: ["tls:/tls", "credentials:/credentials"]
+    volumes: ["tls:/tls", "credentials:/credentials", "tables:/data"]
     networks: [backbone, default]
     healthcheck: {<<: *health, test: [CMD, /azimuth/deploy/compose/health-check, ready, "8000"]}
 
@@ -338,6 +338,7 @@ volumes:
   archive:
   files:
   credentials:
+  tables:
   console:
   tls:
   node-1:

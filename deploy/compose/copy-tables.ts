@@ -1,5 +1,6 @@
 // Copies the tables and items that an emulator's own scripts have created into the cluster. Such scripts call the
-// emulator on its loopback address, so nothing can redirect them. A table that the cluster has is left alone.
+// emulator on its loopback address, so nothing can redirect them. A table that the cluster has is updated, as by
+// a changed file of --tables.
 //   node deploy/compose/copy-tables.ts --from http://aws-others:4566 --to http://aws:4566
 import { openForDeclaredTables } from "@azimuth/console/control/open-database.ts";
 import type { ServiceDeps } from "@azimuth/runs/loads/service-client.ts";
@@ -9,7 +10,8 @@ import { createRealRandom } from "@azimuth/foundation/real-random.ts";
 import { Database } from "@azimuth/harness/data/database.ts";
 import type { Json } from "@azimuth/harness/data/item.ts";
 import { sleep } from "@azimuth/harness/sleep.ts";
-import { createTables } from "@azimuth/harness/tables/create-tables.ts";
+import { applyTables, type AppliedTables } from "@azimuth/harness/tables/apply-tables.ts";
+import { openAppliedTables } from "@azimuth/harness/tables/real-applied-tables.ts";
 import { tableSetup, valueAt, type TableSetup } from "@azimuth/harness/tables/table-setup.ts";
 import { createFetchJson } from "@azimuth/operator/http-client.ts";
 import { sendSigned } from "@azimuth/operator/signed-client.ts";
@@ -49,7 +51,7 @@ if (import.meta.main)
     const flags = parseFlags({ from: required, to: required }, process.argv.slice(2), {});
     await copyTables(
       { clock: createRealClock(), random: createRealRandom(), fetchJson: createFetchJson() },
-      flags,
+      { ...flags, record: openAppliedTables("/data/copied-tables.json") },
       say,
     );
     process.exit(0);
@@ -57,7 +59,7 @@ if (import.meta.main)
 
 export async function copyTables(
   deps: ServiceDeps,
-  { from, to }: { readonly from: string; readonly to: string },
+  { from, to, record }: { readonly from: string; readonly to: string; readonly record: AppliedTables },
   report: (message: string) => void,
 ): Promise<void> {
   await untilScriptsEnd(deps, from);
@@ -85,7 +87,8 @@ export async function copyTables(
     for (const name of names) if (!tableByName.has(name)) tableByName.set(name, await readTable(send, from, name));
   }
   const client = openForDeclaredTables(deps, { endpoint: to, region: "us-east-1", credentials });
-  for (const name of await createTables([...tableByName.values()], client.send, client)) report(`Copied ${name}.`);
+  const options = { ...client, record, notify: report, onUpdating: client.onProgress };
+  for (const name of await applyTables([...tableByName.values()], client.send, options)) report(`Copied ${name}.`);
   if (tableByName.size === 0) report(`${from} has no table in its default account.`);
 }
 

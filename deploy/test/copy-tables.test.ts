@@ -31,7 +31,7 @@ test("the tables of any region reach the cluster with all their items, once the 
   });
   await copyTables(
     { clock: createRealClock(), random: createRealRandom(), fetchJson },
-    { from: "http://emulator", to: "http://cluster" },
+    { from: "http://emulator", to: "http://cluster", record: { read: () => new Map(), write() {} } },
     () => {},
   );
   assert.deepEqual(

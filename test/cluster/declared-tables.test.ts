@@ -51,7 +51,7 @@ test("startCluster prints the warnings about its table files", async (context) =
   assert.ok(write.mock.calls.some(({ arguments: [text] }) => text === "azimuth: --parameter stage affects no table\n"));
 });
 
-test("a start leaves no incomplete table behind, and leaves an existing table alone", async () => {
+test("a start leaves no incomplete table behind, and applies a changed file to an existing table", async () => {
   const options = { singleProcess: true, directory: join(folder, "data") };
   const invalid = fileOf("invalid.json", { ...orders, data: [{ name: "no key" }] });
   await assert.rejects(
@@ -59,9 +59,15 @@ test("a start leaves no incomplete table behind, and leaves an existing table al
     /invalid.json:1: PutItem of orders failed with ValidationException/,
   );
   await (await startCluster({ ...options, tables: fileOf("valid.json", orders) })).stop();
-  await using cluster = await startCluster({
-    ...options,
-    tables: [fileOf("changed.json", { ...orders, data: [{ id: "other" }] })],
-  });
-  assert.deepEqual((await new DynamoDB(cluster.clientOptions).scan({ TableName })).Items, [{ id: { S: "first" } }]);
+  // A start without the file does not lose the record of what it had.
+  await (await startCluster(options)).stop();
+  const numeric = { ...orders, AttributeDefinitions: [{ AttributeName: "id", AttributeType: "N" }] };
+  await assert.rejects(
+    startCluster({ ...options, tables: fileOf("numeric.json", numeric) }),
+    /the table orders exists with other key/,
+  );
+  await using cluster = await startCluster({ ...options, tables: [fileOf("changed.json", { TableName, ...key })] });
+  const db = new DynamoDB(cluster.clientOptions);
+  assert.deepEqual((await db.scan({ TableName })).Items, [{ id: { S: "first" } }]);
+  assert.equal((await db.describeTimeToLive({ TableName })).TimeToLiveDescription?.TimeToLiveStatus, "DISABLED");
 });

@@ -208,7 +208,7 @@ test("the extensions of a serverless.yml replace properties", async () => {
 
 test("a variable that a .env file sets gets a warning, unless it has a value", async () => {
   const files = {
-    "serverless.yml": service("useDotenv: true", "${env:ORDERS, 'fallback'}"),
+    "serverless.yml": service("useDotenv: false", "${env:ORDERS, 'fallback'}"),
     ".env.dev": "A=1\nexport ORDERS=local",
   };
   assert.deepEqual((await read(files)).warnings, [
@@ -218,6 +218,78 @@ test("a variable that a .env file sets gets a warning, unless it has a value", a
     const { names, warnings } = await read(files, options);
     assert.deepEqual([names, warnings], [["given"], []]);
   }
+});
+
+test("with useDotenv, a variable comes from the stage's .env file, or else from .env", async () => {
+  const files = {
+    "serverless.yml": service("useDotenv: true", "${env:ORDERS, 'fallback'}"),
+    ".env": "\ufeffORDERS=first\r\nORDERS=common # a comment\r\n",
+    ".env.test": "export ORDERS='staged'",
+  };
+  for (const [parameters, name] of [
+    [{}, "common"],
+    [{ stage: "test" }, "staged"],
+    [{ ORDERS: "given" }, "given"],
+  ] as const) {
+    const { names, warnings } = await read(files, { parameters });
+    assert.deepEqual([names, warnings], [[name], []]);
+  }
+});
+
+test("the numbers of initial items keep their digits, or are refused", async () => {
+  const [whole, decimal] = ["12345678901234567890", "0.12345678901234567890123"];
+  const item = `{"id": "a", "n": ${whole}, "in": {"list": [${decimal}]}}`;
+  const expected = [{ id: { S: "a" }, n: { N: whole }, in: { M: { list: { L: [{ N: decimal }] } } } }];
+  const definition = (data: string): string =>
+    JSON.stringify({ TableName: "orders", ...key }).replace(/}$/, `, "data": [${data}]}`);
+  assert.deepEqual((await read({ "tables.json": definition(item) })).items, expected);
+  const seeding =
+    "plugins: [serverless-dynamodb]\ncustom: { dynamodb: { start: { seed: true }, " +
+    "seed: { all: { sources: [{ table: orders, sources: [seed.json] }] } } } }";
+  assert.deepEqual((await read({ "serverless.yml": service(seeding, "orders"), "seed.json": item })).items, expected);
+  const forms = (
+    await read({
+      "tables.yaml": definition(`{ id: a, n: [+${whole}, .5, 1., -007, 0, 0xFFFFFFFFFFFFFFFFF, 1.5E+40] }`),
+    })
+  ).items;
+  const numbers = [whole, "0.5", "1", "-7", "0", "295147905179352825855", "1.5E+40"];
+  assert.deepEqual(forms, [{ id: { S: "a" }, n: { L: numbers.map((N) => ({ N })) } }]);
+  const scripted = (n: unknown) =>
+    plainTable({ file: "f.js", line: 0 }, { TableName: "orders", ...key, data: [{ n }] }).requests[1]?.input;
+  assert.deepEqual(scripted(BigInt(whole)), { TableName: "orders", Item: { n: { N: whole } } });
+  assert.deepEqual(scripted(1e21), { TableName: "orders", Item: { n: { N: "1e+21" } } });
+  assert.throws(() => scripted(Number(whole)), /may have lost digits; write it as a BigInt/);
+});
+
+test("tags, deletion protection and point-in-time recovery are read, and a value that only AWS knows gets a warning", async () => {
+  const Tags = [
+    { Key: "cost", Value: 7 },
+    { Key: "stack", Value: { Ref: "AWS::StackName" } },
+  ];
+  const settings = { Tags, DeletionProtectionEnabled: "true" };
+  const { inputs, warnings } = await read({
+    "template.json": stack({
+      A: table("plain", { ...settings, ResourcePolicy: {} }),
+      B: {
+        ...table("global", { BillingMode: "PAY_PER_REQUEST", Replicas: [{ Region: "us-east-1", ...settings }] }),
+        Type: "AWS::DynamoDB::GlobalTable",
+      },
+      C: { Type: "AWS::Serverless::SimpleTable", Properties: { Tags: { cost: 7 } } },
+    }),
+  });
+  const cost = [{ Key: "cost", Value: "7" }];
+  assert.deepEqual(
+    inputs.map((input) => [input["Tags"], input["DeletionProtectionEnabled"]]),
+    [
+      [cost, true],
+      [cost, true],
+      [cost, undefined],
+    ],
+  );
+  assert.match(
+    warnings.join("\n"),
+    /^template.json:1: ResourcePolicy is not applied.*\n.*a tag is not applied: .*AWS::StackName[^\n]*$/,
+  );
 });
 
 test("the seeds of serverless-dynamodb are loaded, or get a warning", async () => {

@@ -1,9 +1,9 @@
-// Applies `--tables` to a local cluster. The files are read before anything starts, and the tables are created as soon
-// as the cluster serves clients. The definitions are stored beside the plan, where the console finds them at a reset.
-// The code that does the work is loaded only by a start that has such files.
+// Applies `--tables` to a local cluster. The files are read before anything starts, and the tables are created or
+// updated as soon as the cluster serves clients. The definitions are stored beside the plan, where the console finds
+// them at a reset. The code that does the work is loaded only by a start that has such files.
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { createTables, declaredTablesFile } from "@azimuth/harness/tables/create-tables.ts";
+import { appliedTablesFile, declaredTablesFile } from "@azimuth/harness/tables/create-tables.ts";
 import type { TableSetup } from "@azimuth/harness/tables/table-setup.ts";
 import { TemplateError } from "@azimuth/harness/templates/template-error.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
@@ -40,6 +40,8 @@ export async function createDeclaredTables(
   notify?: Notify,
 ): Promise<void> {
   const { openForDeclaredTables } = await import("@azimuth/console/control/open-database.ts");
+  const { applyTables } = await import("@azimuth/harness/tables/apply-tables.ts");
+  const { openAppliedTables } = await import("@azimuth/harness/tables/real-applied-tables.ts");
   const {
     fetchJson,
     cluster: { endpoint, region },
@@ -47,14 +49,19 @@ export async function createDeclaredTables(
   const deps = { clock: createRealClock(), random: createRealRandom(), fetchJson };
   const client = openForDeclaredTables(deps, { endpoint, region, credentials });
   let notifiedAt = deps.clock.now();
-  await createTables(tables, client.send, {
+  const progress = (message: string): void => {
+    client.onProgress();
+    if (deps.clock.now() - notifiedAt < progressIntervalMs) return;
+    notifiedAt = deps.clock.now();
+    notify?.(message);
+  };
+  await applyTables(tables, client.send, {
     ...client,
-    onProgress({ tables: created, tablesDue, items, itemsDue }) {
-      client.onProgress();
-      if (deps.clock.now() - notifiedAt < progressIntervalMs) return;
-      notifiedAt = deps.clock.now();
-      notify?.(`Created ${created} of ${tablesDue} tables${itemsDue > 0 ? ` and ${items} of ${itemsDue} items` : ""}.`);
-    },
+    notify,
+    record: openAppliedTables(join(directory, appliedTablesFile)),
+    onUpdating: (name) => progress(`Updating the table ${name}.`),
+    onProgress: ({ tables: created, tablesDue, items, itemsDue }) =>
+      progress(`Created ${created} of ${tablesDue} tables${itemsDue > 0 ? ` and ${items} of ${itemsDue} items` : ""}.`),
   }).catch(throwAsClusterError);
   writeFileSync(join(directory, declaredTablesFile), JSON.stringify(tables), { mode: 0o600 });
 }

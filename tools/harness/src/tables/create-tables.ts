@@ -1,5 +1,6 @@
 // Creates the tables that files define. The caller supplies the transport, with its signatures and retries.
 import { Database, type CallOperation } from "../data/database.ts";
+import type { Json } from "../data/item.ts";
 import { TemplateError } from "../templates/template-error.ts";
 import { valueAt, type TableRequest, type TableSetup } from "./table-setup.ts";
 
@@ -8,12 +9,18 @@ export type SendRequest = (operation: string, input: object) => Promise<unknown>
 
 /** The file beside a local cluster's plan that holds its TableSetups, from which a reset restores them. */
 export const declaredTablesFile = "declared-tables.json";
+/** The file beside it that holds the definitions which were last applied (apply-tables.ts). */
+export const appliedTablesFile = "applied-tables.json";
+
+const concurrentRecoveriesMax = 50;
 
 export interface CreationOptions {
   /** The most items that are written at once; 1 by default. Those with one partition key keep their order. */
   readonly concurrency?: number;
   /** Called after each table and each item, with the numbers that are done and due. */
   readonly onProgress?: (progress: Readonly<Record<"tables" | "tablesDue" | "items" | "itemsDue", number>>) => void;
+  /** Called when a table has all its items. */
+  readonly onCreated?: (table: TableSetup) => void;
   /** The wait between two polls of a table that is CREATING; none by default. */
   readonly pause?: () => Promise<void>;
 }
@@ -25,7 +32,7 @@ export interface CreationOptions {
 export async function createTables(
   tables: readonly TableSetup[],
   send: SendRequest,
-  { concurrency = 1, onProgress, pause }: CreationOptions = {},
+  { concurrency = 1, onProgress, onCreated, pause }: CreationOptions = {},
 ): Promise<readonly string[]> {
   if (tables.length === 0) return [];
   const existing = await new Database(send as CallOperation).listTables();
@@ -43,6 +50,7 @@ export async function createTables(
     );
     await putItems(table, send, { concurrency, onItem: () => count("items") });
     incomplete.delete(table);
+    onCreated?.(table);
     count("tables");
   };
   try {
@@ -56,18 +64,41 @@ export async function createTables(
       await complete(table);
     });
   } catch (error) {
-    // The next start would leave an incomplete table alone.
-    for (const { name } of incomplete) await send("DeleteTable", { TableName: name }).catch(() => undefined);
+    for (const { name: TableName, requests } of incomplete) {
+      if (valueAt(requests[0]?.input, "DeletionProtectionEnabled") === true) {
+        await send("UpdateTable", { TableName, DeletionProtectionEnabled: false }).catch(() => undefined);
+      }
+      await send("DeleteTable", { TableName }).catch(() => undefined);
+    }
     throw error;
   }
   return missing.map(({ name }) => name);
 }
 
+/** Enables point-in-time recovery where a table's file has it. Each request takes a second, so they overlap. */
+export async function enableRecovery(tables: readonly TableSetup[], send: SendRequest): Promise<void> {
+  const waiting = tables.filter(({ recoveryDays }) => recoveryDays !== undefined);
+  const enable = async ({ name, recoveryDays }: TableSetup): Promise<void> =>
+    void (await send("UpdateContinuousBackups", recoveryInput(name, recoveryDays)));
+  while (waiting.length > 0) {
+    await Promise.all(waiting.splice(0, concurrentRecoveriesMax).map((table) => forEachTable([table], enable)));
+  }
+}
+
+/** Returns the input of UpdateContinuousBackups. Without a period it disables recovery. */
+export function recoveryInput(TableName: string, RecoveryPeriodInDays: unknown): Json {
+  const PointInTimeRecoveryEnabled = RecoveryPeriodInDays !== undefined;
+  return { TableName, PointInTimeRecoverySpecification: { PointInTimeRecoveryEnabled, RecoveryPeriodInDays } };
+}
+
 /** Acts on the tables in turn, and throws the first error as a TemplateError of its table. */
-async function forEachTable(tables: readonly TableSetup[], act: (table: TableSetup) => Promise<void>): Promise<void> {
+export async function forEachTable(
+  tables: readonly TableSetup[],
+  act: (table: TableSetup) => Promise<void>,
+): Promise<void> {
   for (const table of tables) {
-    await act(table).catch(({ message }: Error) => {
-      throw new TemplateError(table, message);
+    await act(table).catch((error: Error) => {
+      throw error instanceof TemplateError ? error : new TemplateError(table, error.message);
     });
   }
 }
@@ -83,12 +114,16 @@ export async function restoreDeclaredTables(
   { concurrency, onProgress, pause }: { readonly concurrency: number; onProgress(): void; pause(): Promise<void> },
 ): Promise<void> {
   const created = await createTables(tables, send, { concurrency, onProgress, pause });
+  await enableRecovery(
+    tables.filter(({ name }) => created.includes(name)),
+    send,
+  );
   for (const table of tables) {
     if (!created.includes(table.name)) await putItems(table, send, { concurrency, onItem: onProgress });
   }
 }
 
-async function putItems(
+export async function putItems(
   table: TableSetup,
   send: SendRequest,
   { concurrency, onItem }: { readonly concurrency: number; onItem(): void },

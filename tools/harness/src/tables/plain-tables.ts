@@ -4,6 +4,7 @@ import { isJson, type Json } from "../data/item.ts";
 import { nodeAt, TemplateError, type Place, type SourceNode } from "../templates/document.ts";
 import { describedCapacity } from "./table-capacity.ts";
 import { tableSetup, valueAt, type ReadMember, type TableSetup } from "./table-setup.ts";
+import { WrittenNumber } from "./written-numbers.ts";
 
 /** DynamoDB's limit on the nesting of attributes. */
 const attributeDepthMax = 32;
@@ -20,10 +21,14 @@ export function plainDefinitions(root: SourceNode): readonly SourceNode[] {
 export function plainTable(place: Place, definition: unknown, isForCapacityModel = false): TableSetup {
   const description = valueAt(definition, "Table") ?? valueAt(definition, "TableDescription");
   const data = valueAt(definition, "data") ?? [];
-  if (!Array.isArray(data) || !data.every(isJson)) throw new TemplateError(place, "data must be a list of items");
+  if (!Array.isArray(data) || !data.every(isItem)) throw new TemplateError(place, "data must be a list of items");
   const items = data.map((item) => marshalItem(place, item));
   const read: ReadMember = (...path) => valueAt(description, ...path) ?? valueAt(definition, ...path);
   return { ...tableSetup(place, read, items), ...(isForCapacityModel && { capacity: describedCapacity(read) }) };
+}
+
+export function isItem(value: unknown): value is Json {
+  return isJson(value) && !(value instanceof WrittenNumber);
 }
 
 export function marshalItem(place: Place, item: Json): Json {
@@ -43,7 +48,10 @@ function marshal(place: Place, value: unknown, depth: number): Json {
   if (value === null || value === undefined) return { NULL: true };
   if (typeof value === "string") return { S: value };
   if (typeof value === "boolean") return { BOOL: value };
-  if (typeof value !== "object") return { N: String(value) };
+  if (typeof value === "number" && mayBeRounded(value)) {
+    throw new TemplateError(place, `an item's number ${value} may have lost digits; write it as a BigInt, as in 123n`);
+  }
+  if (typeof value !== "object" || value instanceof WrittenNumber) return { N: String(value) };
   if (value instanceof Uint8Array) return { B: Buffer.from(value).toString("base64") };
   if (value instanceof Date) throw new TemplateError(place, "an item has a Date; write it as a string or a number");
   if (Array.isArray(value)) return { L: value.map((each) => marshal(place, each, depth + 1)) };
@@ -56,6 +64,11 @@ function marshal(place: Place, value: unknown, depth: number): Json {
       members.map((each) => marshal(place, each, depth + 1)),
     );
   return { M: marshalEntries(place, value instanceof Map ? [...value] : Object.entries(value), depth + 1) };
+}
+
+/** Returns whether a script's number is too large for JavaScript to keep the digits that it was written with. */
+function mayBeRounded(value: number): boolean {
+  return Math.abs(value) > Number.MAX_SAFE_INTEGER && Number(value.toPrecision(15)) !== value;
 }
 
 function marshalSet(place: Place, members: readonly Json[]): Json {

@@ -29,6 +29,7 @@ import { isScript } from "./table-file-kind.ts";
 import type { TableSetup } from "./table-setup.ts";
 import { warnAboutOmissions } from "./template-omissions.ts";
 import { templateTables } from "./template-tables.ts";
+import { valueWithDigits } from "./written-numbers.ts";
 
 export interface TableFileOptions extends TemplateOptions {
   /** The variables of scripts and of `${env:NAME}`; those of this process by default. */
@@ -59,7 +60,7 @@ export async function readTableFiles(paths: readonly string[], options: TableFil
     }
     for (const table of tables) {
       const other = tableByName.get(table.name) ?? table;
-      if (!isDeepStrictEqual(other.requests, table.requests)) {
+      if (!isDeepStrictEqual([other.requests, other.recoveryDays], [table.requests, table.recoveryDays])) {
         throw new TemplateError(table, `the table ${table.name} has another definition in ${other.file}`);
       }
       tableByName.set(table.name, other);
@@ -119,7 +120,10 @@ class TableReader {
     if (isTemplate) return this.#readTemplate(withIncludes(root, this.#readDocument));
     if (isServerless(root)) return this.#readService(root);
     const definitions = plainDefinitions(root);
-    const tables = definitions.map((node) => plainTable(node, plainValue(node), this.#options.isForCapacityModel));
+    const tables = definitions.map((node) => {
+      const definition = { ...(plainValue(node) as object), data: valueWithDigits(nodeAt(node, "data")) };
+      return plainTable(node, definition, this.#options.isForCapacityModel);
+    });
     if (tables.length > 0) return tables;
     if (root.kind === "map" && root.keys.some((id) => nodeAt(root, id, "Properties", "KeySchema"))) {
       throw new TemplateError(
@@ -152,11 +156,7 @@ class TableReader {
       environment,
       readDocument: this.#readDocument,
       warn: this.#warn,
-      dotenvFileWith: (name) => {
-        const settings = dotenvSettings(dirname(root.file), name);
-        for (const { value } of settings) this.#options.onValueIgnored?.(name, value);
-        return settings[0]?.file;
-      },
+      dotenvValues: (name) => dotenvValues(dirname(root.file), name),
     });
     warnAboutPlugins(service, this.#warn);
     const readText = (path: string): string => decodeTemplate(this.#readBytes(path, templateLimits.seedBytesMax));
@@ -220,26 +220,21 @@ function filesAt(path: string, readDocument: ReadDocument): readonly string[] {
   throw new TemplateError(place, "this folder has no *.template.json of the CDK; name a file");
 }
 
-/** Returns the values that the `.env` files in the folder give to the variable. */
-function dotenvSettings(folder: string, name: string): readonly { file: string; value: string }[] {
+/** Returns the `.env` files in the folder, each with the last value that it gives to the variable. */
+function dotenvValues(folder: string, name: string): ReadonlyMap<string, string | undefined> {
   const valuesIn = (line: string): string[] => {
-    const [, variable, value = ""] = /^\s*(?:export\s+)?([\w.-]+)\s*[=:]\s*["']?([^"'#]*)/.exec(line) ?? [];
-    return variable === name ? [value.trim()] : [];
+    const [, variable, , quoted, plain = ""] =
+      /^\s*(?:export\s+)?([\w.-]+)\s*[=:]\s*(?:(["'`])(.*?)\2|([^#]*))/.exec(line) ?? [];
+    return variable === name ? [quoted ?? plain.trim()] : [];
   };
   const linesOf = (path: string): readonly string[] =>
     unlessInvalid(() =>
-      accessing(path, () => (statSync(path).isFile() ? readInputFile(path, fileBytesMax.project) : "")),
-    )
-      ?.toString()
-      .split("\n") ?? [];
-  return accessing(folder, () => readdirSync(folder))
+      accessing(path, () => decodeTemplate(statSync(path).isFile() ? readInputFile(path, fileBytesMax.project) : "")),
+    )?.split("\n") ?? [];
+  const files = accessing(folder, () => readdirSync(folder))
     .sort()
-    .filter((file) => /^\.env(\.|$)(?!example|sample|template)/.test(file))
-    .flatMap((file) =>
-      linesOf(join(folder, file))
-        .flatMap(valuesIn)
-        .map((value) => ({ file, value })),
-    );
+    .filter((file) => /^\.env(\.|$)(?!example|sample|template)/.test(file));
+  return new Map(files.map((file) => [file, linesOf(join(folder, file)).flatMap(valuesIn).at(-1)]));
 }
 
 function accessing<Result>(file: string, access: () => Result): Result {

@@ -1,12 +1,13 @@
 // Loads the seed files of the plugins serverless-dynamodb and serverless-dynamodb-local, as their `start` does, and
 // warns about the settings of other plugins that create, change or fill tables.
 import { dirname, resolve } from "node:path";
-import { isJson, type Json } from "../data/item.ts";
+import type { Json } from "../data/item.ts";
 import { nodeAt, TemplateError, textAt, type SourceNode } from "../templates/document.ts";
 import { unlessInvalid, type Warn } from "../templates/template-error.ts";
-import { marshalItem } from "./plain-tables.ts";
+import { isItem, marshalItem } from "./plain-tables.ts";
 import type { ServerlessService } from "./serverless-template.ts";
 import { valueAt, type TableSetup } from "./table-setup.ts";
+import { parseWithDigits } from "./written-numbers.ts";
 
 export interface SeedOptions {
   /** Returns the text of a file, or throws a TemplateError. */
@@ -97,12 +98,12 @@ export function withSeeds(
       if (!tables.some(({ name }) => name === TableName)) {
         throw new TemplateError(source, `the file defines no table ${TableName}`);
       }
-      const itemsOf = (member: string): readonly Json[] =>
+      const itemsOf = (member: string, parse: (text: string) => unknown): readonly Json[] =>
         entriesOf(nodeAt(source, member)).flatMap((path) =>
-          reporting(() => readSeed(path, dirname(service.root.file), options)),
+          reporting(() => readSeed(path, dirname(service.root.file), options, parse)),
         );
-      const items = itemsOf("sources").map((item) => marshalItem(source, withBuffers(item)));
-      return [...items, ...itemsOf("rawsources")].map(
+      const items = itemsOf("sources", parseWithDigits).map((item) => marshalItem(source, withBuffers(item)));
+      return [...items, ...itemsOf("rawsources", JSON.parse)].map(
         (Item) => ({ operation: "PutItem", input: { TableName, Item } }) as const,
       );
     }),
@@ -132,13 +133,19 @@ function seedSources({ root, stage }: ServerlessService): readonly SourceNode[] 
 }
 
 /** A seed file has one item or a list of them. */
-function readSeed(path: SourceNode, folder: string, { readText }: SeedOptions): readonly Json[] {
+function readSeed(
+  path: SourceNode,
+  folder: string,
+  { readText }: SeedOptions,
+  parse: (text: string) => unknown,
+): readonly Json[] {
   const text = readText(resolve(folder, textAt(path) ?? ""));
   try {
-    const items: readonly unknown[] = [JSON.parse(text)].flat();
-    if (items.every(isJson)) return items;
+    const items: readonly unknown[] = [parse(text)].flat();
+    if (items.every(isItem)) return items;
   } catch (error) {
-    if (!(error instanceof SyntaxError)) throw error;
+    // The parser recurses, so a file that is nested too deeply overflows the stack.
+    if (!(error instanceof SyntaxError || error instanceof RangeError)) throw error;
   }
   throw new TemplateError(path, `${textAt(path)} is not an item or a list of items in JSON`);
 }
@@ -148,7 +155,7 @@ function withBuffers(item: Json): Json {
   return Object.fromEntries(
     Object.entries(item).map(([name, value]) => {
       const data = valueAt(value, "type") === "Buffer" ? valueAt(value, "data") : undefined;
-      return [name, Array.isArray(data) ? Uint8Array.from(data) : value];
+      return [name, Array.isArray(data) ? Uint8Array.from(data, Number) : value];
     }),
   );
 }

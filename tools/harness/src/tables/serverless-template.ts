@@ -18,8 +18,9 @@ export interface ServerlessOptions extends TemplateOptions {
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Parses a file that `${file(...)}` names. Returns undefined if it does not exist. */
   readDocument(path: string): SourceNode | undefined;
-  /** Returns the name of a `.env` file of the service that sets this variable. */
-  dotenvFileWith(variable: string): string | undefined;
+  /** Returns the names of the service's `.env` files, each with the value that it gives to this variable, if any. */
+  dotenvValues(variable: string): ReadonlyMap<string, string | undefined>;
+  readonly onValueIgnored?: ((parameter: string, value: string) => void) | undefined;
   readonly warn: Warn;
 }
 
@@ -95,10 +96,12 @@ function merge(nodes: readonly SourceNode[]): SourceNode | undefined {
 class VariableResolver {
   /** The whole file, whose values are resolved when they are read. */
   readonly service: SourceNode;
+  readonly #root: SourceNode;
   readonly #options: ServerlessOptions;
   readonly #budget = new EvaluationBudget();
 
   constructor(root: SourceNode, options: ServerlessOptions) {
+    this.#root = root;
     this.#options = options;
     this.service = this.#resolve(root);
   }
@@ -186,12 +189,28 @@ class VariableResolver {
     }
   }
 
-  /** Which `.env` files count depends on the framework's version and plugins, so none is read. */
+  /** Without `useDotenv`, the framework's version and plugins decide which `.env` files count, so none is read. */
   #environmentVariable(place: Place, name: string): string | undefined {
-    const { environment, dotenvFileWith, warn } = this.#options;
-    const file = environment[name] === undefined ? dotenvFileWith(name) : undefined;
+    const { environment, dotenvValues, onValueIgnored, warn } = this.#options;
+    if (environment[name] !== undefined) return environment[name];
+    const valueByFile = dotenvValues(name);
+    const loaded = this.#dotenvFiles().find((file) => valueByFile.has(file));
+    const value = valueByFile.get(loaded ?? "");
+    if (value !== undefined && !value.includes("$")) return value;
+    const ignored = [...valueByFile].filter((entry): entry is [string, string] => entry[1] !== undefined);
+    for (const [, each] of ignored) onValueIgnored?.(name, each);
+    const file = ignored[0]?.[0];
     if (file !== undefined) warn(place, `${file} sets ${name}, but is not read; use --parameter ${name}=VALUE`);
-    return environment[name];
+    return undefined;
+  }
+
+  /** Returns the files of which every version of the framework loads the first that exists. */
+  #dotenvFiles(): readonly string[] {
+    if (textAt(this.#root, "useDotenv") !== "true") return [];
+    // The files are loaded before any variable is resolved.
+    const written = textAt(this.#root, "provider", "stage");
+    const stage = suppliedValue(this.#options, "stage") ?? (written?.includes("${") ? undefined : written) ?? "dev";
+    return [`.env.${stage}`, ".env"];
   }
 
   /** Returns a setting that the framework fills in if the file omits it. */

@@ -1,6 +1,6 @@
 // Turns a table's definition into the requests that create it. CloudFormation, CreateTable and DescribeTable name their
 // members alike, so one translation serves all formats. It reads only the members that it uses: the others, such as
-// tags and encryption keys, often have values that only AWS knows.
+// policies and encryption keys, often have values that only AWS knows.
 import { isJson, type Json } from "../data/item.ts";
 import { TemplateError, unlessInvalid, type Place } from "../templates/template-error.ts";
 import type { CapacityFacts } from "./capacity-facts.ts";
@@ -10,6 +10,8 @@ export interface TableSetup extends Place {
   readonly name: string;
   /** CreateTable, then UpdateTimeToLive if the table has a time to live, then a PutItem for each initial item. */
   readonly requests: readonly TableRequest[];
+  /** The period of point-in-time recovery, if that is enabled. It needs an archive, so it is no part of `requests`. */
+  readonly recoveryDays?: unknown;
   /** The WarmThroughput of each index, and under "" of the table. Only the capacity model applies it. */
   readonly warmThroughputs?: Readonly<Record<string, Json>>;
   /** Present if the file was read with `isForCapacityModel`. */
@@ -24,6 +26,7 @@ export interface TableRequest {
 /** Returns the value at a path in a table's definition, or undefined if there is none. */
 export type ReadMember = (...path: readonly string[]) => unknown;
 
+export const defaultRecoveryDays = 35;
 const indexMembers = ["IndexName", "KeySchema", "Projection"];
 const vectorIndexMembers = ["IndexName", "Projection", "VectorAttribute", "DistanceFunction", "SearchSchema"];
 
@@ -48,7 +51,13 @@ export function tableSetup({ file, line }: Place, read: ReadMember, items: reado
   for (const Item of items) requests.push({ operation: "PutItem", input: { TableName, Item } });
   // JSON drops the members that are undefined.
   const plainRequests = JSON.parse(JSON.stringify(requests)) as TableRequest[];
-  return { name: TableName, file, line, requests: plainRequests, ...warmThroughputsOf(read) };
+  return { name: TableName, file, line, requests: plainRequests, ...recoveryOf(read), ...warmThroughputsOf(read) };
+}
+
+function recoveryOf(read: ReadMember): Pick<TableSetup, "recoveryDays"> {
+  const member = "PointInTimeRecoverySpecification";
+  if (!isTrue(read(member, "PointInTimeRecoveryEnabled"))) return {};
+  return { recoveryDays: asNumber(read(member, "RecoveryPeriodInDays")) ?? defaultRecoveryDays };
 }
 
 function warmThroughputsOf(read: ReadMember): Pick<TableSetup, "warmThroughputs"> {
@@ -94,7 +103,17 @@ function createTableMembers(place: Place, read: ReadMember): Json {
     })),
     StreamSpecification: streamOf(read),
     TableClass: read("TableClass") ?? read("TableClassSummary", "TableClass"),
+    DeletionProtectionEnabled: isTrue(read("DeletionProtectionEnabled")) || undefined,
+    Tags: tagsOf(read("Tags")),
   };
+}
+
+/** SAM has a mapping in place of the list, and YAML may have a number or a boolean as a value. */
+function tagsOf(given: unknown): readonly Json[] | undefined {
+  const tags = isJson(given) ? Object.entries(given).map(([Key, Value]) => ({ Key, Value })) : [given ?? []].flat();
+  const textOf = (value: unknown): unknown => (typeof value === "object" ? value : String(value ?? ""));
+  if (tags.length === 0) return undefined;
+  return tags.map((tag) => ({ Key: textOf(valueAt(tag, "Key")), Value: textOf(valueAt(tag, "Value")) }));
 }
 
 /** DescribeTable reports no units for an on-demand table. */

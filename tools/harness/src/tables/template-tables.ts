@@ -6,10 +6,13 @@ import type { SourceNode } from "../templates/document.ts";
 import { defaultRegion, suppliedValue, type TemplateOptions } from "../templates/evaluation.ts";
 import { tableTypes } from "../templates/intrinsic-functions.ts";
 import { unlessInvalid, type Warn } from "../templates/template-error.ts";
-import { tableSetup, valueAt, type TableSetup } from "./table-setup.ts";
+import { defaultRecoveryDays, tableSetup, valueAt, type TableSetup } from "./table-setup.ts";
 import { templateCapacity } from "./template-capacity.ts";
 
 const attributeTypes: Json = { String: "S", Number: "N", Binary: "B" };
+
+/** The properties that are not applied although an application would notice them. They name other resources. */
+const withWarning = ["ResourcePolicy", "KinesisStreamSpecification"];
 
 export interface TemplateTableOptions extends TemplateOptions {
   /** Returns the name of a table that has no TableName. */
@@ -24,7 +27,10 @@ export function templateTables(root: SourceNode, options: TemplateTableOptions):
     if (propertyNames.includes("ImportSourceSpecification")) {
       options.warn(resource, "ImportSourceSpecification is not applied; load the table's items with azimuth import");
     }
+    const unapplied = options.isForCapacityModel ? [] : propertyNames.filter((name) => withWarning.includes(name));
+    for (const name of unapplied) options.warn(resource, `${name} is not applied; set it through the API`);
     const translated: Json = {
+      ...managementSettings(resource, options),
       TableName: nameOf(resource, options),
       ...(type === "AWS::Serverless::SimpleTable" && simpleTableKey(resource)),
       ...(type === "AWS::DynamoDB::GlobalTable" && globalTableSettings(resource, options)),
@@ -48,6 +54,40 @@ function nameOf(resource: Resource, options: TemplateTableOptions): unknown {
   return given ?? options.defaultName(resource);
 }
 
+/**
+ * Returns the tags, the deletion protection and the point-in-time recovery, which a global table has in its replica.
+ * A table works without them, so a value that only AWS knows gets a warning. The capacity model needs none of them.
+ */
+function managementSettings(resource: Resource, options: TemplateTableOptions): Json {
+  const { type, property, count } = resource;
+  const optional = <Value>(what: string, read: (owner: readonly string[]) => Value): Value | undefined =>
+    options.isForCapacityModel
+      ? undefined
+      : unlessInvalid(
+          () => read(type === "AWS::DynamoDB::GlobalTable" ? ["Replicas", replicaOf(resource, options)] : []),
+          (error) => options.warn(error, `${what} is not applied: ${error.reason}`),
+        );
+  const member = (name: string): unknown => optional(name, (owner) => property(...owner, name));
+  const tags = Array.from({ length: optional("Tags", (owner) => count(...owner, "Tags")) ?? 0 }, (_, position) =>
+    optional("a tag", (owner) => property(...owner, "Tags", String(position))),
+  );
+  return {
+    Tags: tags.length > 0 ? tags.filter(isJson) : (member("Tags") ?? []),
+    DeletionProtectionEnabled: member("DeletionProtectionEnabled") ?? false,
+    PointInTimeRecoverySpecification: {
+      PointInTimeRecoveryEnabled: false,
+      RecoveryPeriodInDays: defaultRecoveryDays,
+      ...[member("PointInTimeRecoverySpecification")].find(isJson),
+    },
+  };
+}
+
+/** Returns the position of the replica in the cluster's region, or else of the first replica. */
+function replicaOf({ property, count }: Resource, { region = defaultRegion }: TemplateTableOptions): string {
+  const positions = Array.from({ length: count("Replicas") }, (_, position) => String(position));
+  return positions.find((position) => property("Replicas", position, "Region") === region) ?? "0";
+}
+
 function simpleTableKey({ property }: Resource): Json {
   const AttributeName = property("PrimaryKey", "Name") ?? "id";
   const type = String(property("PrimaryKey", "Type") ?? "String");
@@ -58,11 +98,9 @@ function simpleTableKey({ property }: Resource): Json {
 }
 
 /** Returns the capacity and the class of the replica in the cluster's region, or else of the first replica. */
-function globalTableSettings(resource: Resource, { region = defaultRegion, warn }: TemplateTableOptions): Json {
-  const { property, count } = resource;
-  const positions = Array.from({ length: count("Replicas") }, (_, position) => String(position));
-  const replica = (): string =>
-    positions.find((position) => property("Replicas", position, "Region") === region) ?? "0";
+function globalTableSettings(resource: Resource, options: TemplateTableOptions): Json {
+  const [{ property }, { warn }] = [resource, options];
+  const replica = (): string => replicaOf(resource, options);
   const optional = (read: () => Json): Json | undefined =>
     unlessInvalid(read, (error) => warn(error, `a replica's setting is not applied: ${error.reason}`));
   const isOnDemand = property("BillingMode") === "PAY_PER_REQUEST";

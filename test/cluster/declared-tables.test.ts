@@ -43,6 +43,22 @@ test("declared tables and their items come back after every reset, and a deleted
   }
 });
 
+test("a reset drops a protected table, and brings it back with its point-in-time recovery", async () => {
+  const settings = {
+    DeletionProtectionEnabled: true,
+    PointInTimeRecoverySpecification: { PointInTimeRecoveryEnabled: true },
+  };
+  await using cluster = await startCluster({
+    inMemory: true,
+    tables: fileOf("protected.json", { ...orders, ...settings }),
+  });
+  const db = new DynamoDB(cluster.clientOptions);
+  await cluster.reset("drop");
+  await assert.rejects(db.deleteTable({ TableName }), /protected/);
+  const { ContinuousBackupsDescription: backups } = await db.describeContinuousBackups({ TableName });
+  assert.equal(backups?.PointInTimeRecoveryDescription?.RecoveryPeriodInDays, 35);
+});
+
 test("startCluster prints the warnings about its table files", async (context) => {
   const write = context.mock.method(process.stderr, "write", () => true);
   await (

@@ -5,6 +5,7 @@
 import { spawn, type ChildProcess } from "node:child_process";
 import { closeSync, fstatSync, openSync, readSync, rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
+import { openPrivateLog } from "@azimuth/foundation/logging/real-log-output.ts";
 import { makeFolders } from "@azimuth/foundation/real-folders.ts";
 import { outputTailBytesMax, lastErrorLineIn } from "./last-stderr-line.ts";
 import type { ProcessExit, Processes, ProcessHandle, ProcessSpec } from "./processes.ts";
@@ -45,7 +46,7 @@ function spawnChild(spec: ProcessSpec): Child {
     });
     return { process: child, lastErrorLine: followStderr(child) };
   }
-  const output = openLog(logFile);
+  const output = openPrivateLog(logFile);
   try {
     const { size } = fstatSync(output);
     const child = spawn(spec.command, [...spec.arguments], {
@@ -112,11 +113,6 @@ function follow(spec: ProcessSpec, started: Child, exited: (exit: ProcessExit) =
     child.kill("SIGKILL");
   }
   return { pid: child.pid, signal: (signal) => !gone && child.kill(signal) };
-}
-
-function openLog(path: string): number {
-  makeFolders(dirname(path));
-  return openSync(path, "a");
 }
 
 function writePid(path: string, pid: number): void {

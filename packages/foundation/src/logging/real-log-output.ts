@@ -1,10 +1,10 @@
 // Writes log lines to standard output or to a file. A full disk or a closed pipe must not end the process. Lines that
 // cannot be written are therefore dropped and counted, and when writing works again, a line reports how many are
 // missing and why.
-import { closeSync, fstatSync, openSync, writeSync } from "node:fs";
+import { chmodSync, closeSync, fstatSync, lstatSync, openSync, writeSync } from "node:fs";
 import { dirname } from "node:path";
 import { makeFolders } from "../real-folders.ts";
-import { maybeRotateLog } from "./real-log-rotation.ts";
+import { maybeRotateLog, rotatedLog } from "./real-log-rotation.ts";
 
 type Write = (text: string, done: (error?: Error | null) => void) => void;
 
@@ -43,10 +43,25 @@ export interface FileOutput extends LogOutput {
   close(): void;
 }
 
-/** Appends to the file at `path`, which is created with its folder. */
-export function createFileOutput(path: string): FileOutput {
+/** Opens a process's log for appending, and creates it with its folder. It is private, because it may quote items. */
+export function openPrivateLog(path: string): number {
   makeFolders(dirname(path));
-  const descriptor = openSync(path, "a");
+  const descriptor = openSync(path, "a", 0o600);
+  try {
+    // Earlier versions left their logs readable.
+    for (const file of [path, rotatedLog(path)]) if (lstatSync(file).isFile()) chmodSync(file, 0o600);
+  } catch {
+    // The log has not been rotated, or its file system has no modes.
+  }
+  return descriptor;
+}
+
+/** Appends to the private log at `path`. */
+export function createFileOutput(path: string): FileOutput {
+  return outputTo(openPrivateLog(path));
+}
+
+function outputTo(descriptor: number): FileOutput {
   const output = createLogOutput(writerTo(descriptor));
   let isOpen = true;
   return {
@@ -63,9 +78,10 @@ export function createFileOutput(path: string): FileOutput {
 /** The characters between two checks of a file's size. */
 const checkEveryLength = 64 * 1024;
 
-/** Appends to a file that no host agent rotates, and rotates it. */
+/** Appends to a file that no host agent rotates, and rotates it. A log collector of another user may read it. */
 export function createRotatingOutput(path: string): FileOutput {
-  const output = createFileOutput(path);
+  makeFolders(dirname(path));
+  const output = outputTo(openSync(path, "a"));
   let uncheckedLength = Infinity;
   return {
     close: output.close,

@@ -1,7 +1,7 @@
 // Limits the size of a log file that its writer keeps open. The file is copied and then emptied, as by logrotate's
 // `copytruncate`. A logger's own rotation would not do: a process's log is its standard output, which also receives
 // the stack of a crash, and RocksDB's binding has no option for its LOG.
-import { closeSync, ftruncateSync, lstatSync, openSync, readSync, rmSync, writeFileSync } from "node:fs";
+import { closeSync, fstatSync, ftruncateSync, lstatSync, openSync, readSync, rmSync, writeFileSync } from "node:fs";
 
 export const logBytesMax = 10 * 2 ** 20;
 const chunkBytes = 256 * 1024;
@@ -43,7 +43,7 @@ function copyRest(file: number, from: number, target: string): number {
     rmSync(target, { force: true });
     for (let length = chunkBytes; length === chunkBytes; offset += length) {
       length = readSync(file, chunk, 0, chunkBytes, offset);
-      writeFileSync(target, chunk.subarray(0, length), { flag: "a" });
+      writeFileSync(target, chunk.subarray(0, length), { flag: "a", mode: fstatSync(file).mode & 0o777 });
     }
   } catch {
     // On a full disk the lines are lost, and emptying the log frees their space.

@@ -76,6 +76,7 @@ x-router: &router
     AZIMUTH_ENDPOINT: "http://127.0.0.1:${AZIMUTH_PORT:-8000}"
     AZIMUTH_CAPACITY: "${AZIMUTH_CAPACITY:-count}"
     AZIMUTH_NO_MASK_GRAY_FAILURES: "${AZIMUTH_NO_MASK_GRAY_FAILURES:-0}"
+    AZIMUTH_ALLOW_ORIGINS: "${AZIMUTH_ALLOW_ORIGINS:-}"
     AZIMUTH_ARCHIVE: archive
     AZIMUTH_BUCKET: archive=/archive,files=/files
     OTEL_EXPORTER_OTLP_ENDPOINT: "${OTEL_EXPORTER_OTLP_ENDPOINT:-}"
@@ -293,6 +294,7 @@ services:
     command: --regions us-east-1,us-east-2,us-west-2 --port 8100 --console-port 8180
     environment:
       AZIMUTH_LOGIN: "${AZIMUTH_LOGIN:-}"
+      AZIMUTH_ALLOW_ORIGINS: "${AZIMUTH_ALLOW_ORIGINS:-}"
       # Only because the port is published on loopback. Delete this line if you publish it elsewhere.
       AZIMUTH_NO_LOGIN: "1"
     ports: ["127.0.0.1:8100-8103:8100-8103", "127.0.0.1:8180:8180"]

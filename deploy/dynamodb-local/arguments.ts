@@ -49,6 +49,7 @@ export function parseLocalArguments(words: readonly string[]): { options: LocalO
     "--port",
     options.port ?? "8000",
     ...(options.inMemory ? ["--in-memory"] : []),
+    ...(options.cors === undefined ? [] : ["--allow-origins", options.cors]),
   ];
   return { options, flags: [...flags, ...others] };
 }

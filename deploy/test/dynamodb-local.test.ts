@@ -26,6 +26,10 @@ test("a command line of DynamoDB Local becomes the options of a cluster that acc
 
 test("options need no jar before them, and may have two dashes or an equals sign", () => {
   assert.deepEqual(parse("--sharedDb -dbPath=./data -cors *").options, { sharedDb: true, dbPath: "./data", cors: "*" });
+  assert.deepEqual(parse("-cors https://app.example.com").flags.slice(-2), [
+    "--allow-origins",
+    "https://app.example.com",
+  ]);
 });
 
 test("a wrong command line is rejected with its cause", () => {

@@ -113,6 +113,7 @@ test("what a user may set for docker-compose.yml reaches the processes", () => {
     AZIMUTH_NO_MASK_GRAY_FAILURES: "1",
     AZIMUTH_NO_PRE_VOTE: "1",
     AZIMUTH_NO_CHECK_QUORUM: "1",
+    AZIMUTH_ALLOW_ORIGINS: "https://app.example.com",
   };
   assert.deepEqual(userVariables().toSorted(), Object.keys(values).toSorted());
   const read = readCompose(values);
@@ -126,6 +127,7 @@ test("what a user may set for docker-compose.yml reaches the processes", () => {
     [{ accessKeyId: "mine", secretAccessKey: "my-secret" }, undefined],
   );
   const router = read.get("router-2") as ReturnType<typeof parseRouterArguments>;
+  assert.deepEqual(router.origins, ["https://app.example.com"]);
   assert.deepEqual(
     [config.replication, config.maskGrayFailures, router.config.maskGrayFailures],
     [{ tickMs: 50, preVote: false, checkQuorum: false }, false, false],

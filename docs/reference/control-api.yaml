@@ -618,8 +618,8 @@ components:
       type: http
       scheme: basic
       description: >-
-        The console's login. It is needed if the console was given one, or listens beyond loopback. The guest login
-        gets status 403 from every route that changes the cluster or can show keys or items.
+        The console's login. The cluster's owner needs none on loopback, unless the console was given one. The guest
+        login gets status 403 from every route that changes the cluster or can show keys or items.
 
   requestBodies:
     Target:

@@ -21,6 +21,7 @@ services:
     command: --port 8000 --console-port 8080
     environment: !override
       AZIMUTH_NO_AUTH: "1"
+      AZIMUTH_ALLOW_ORIGINS: "${AZIMUTH_ALLOW_ORIGINS:-}"
       AZIMUTH_LOGIN: "${AZIMUTH_LOGIN:-}"
     ports: ["127.0.0.1:${AZIMUTH_PORT:-8000}:8000"]
     volumes: !override ["cluster:/data"]

@@ -1,5 +1,6 @@
 // The CORS headers that let a web page call the endpoint. DynamoDB accepts any origin and grants everything that a
 // preflight request asks for; access is controlled by the signature. Source: responses recorded from DynamoDB.
+// A router whose key is no secret refuses foreign pages before it gets here (foundation's foreign-pages.ts).
 
 export type HeadersGiven = Readonly<Record<string, string | undefined>>;
 

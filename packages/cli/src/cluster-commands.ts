@@ -10,6 +10,7 @@ import { clientEnvironment, clientVariables, powerShellEnvironment, type ClientC
 import { CommandError } from "./command-error.ts";
 import { jsonText, type CommandContext } from "./context.ts";
 import { connect } from "./cluster/cluster-client.ts";
+import { callersWithoutKey, consoleLink } from "./cluster/console-access.ts";
 import { generatedGuestLogin, machineAddresses, sharingText } from "./cluster/shared-addresses.ts";
 import { isInCompose, remoteService } from "./find-service.ts";
 import { evaluationLine, type Shell } from "./shell.ts";
@@ -197,17 +198,13 @@ function summaryText(
   const strict = cluster.strictSignatures ? "  signatures  are valid once, only for this address and region\n" : "";
   const keys = cluster.auth
     ? `  access key  ${keyId}\n  secret key  ${secret}\n  stored in   ${file}\n${strict}`
-    : "  access key  none: AUTHENTICATION IS OFF, anyone who reaches the port has full access\n";
+    : `  access key  none: AUTHENTICATION IS OFF, ${callersWithoutKey(cluster.shared)}\n`;
   const keyFile = keyFileOf(directory);
   const encrypted = keyFile === undefined ? "" : `  encrypted   with the key in ${keyFile}\n`;
   const trusted = ownCertificate
     ? `your own certificate, ${ownCertificate}`
     : `${invocation.shown(authorityFile(tlsFolder(directory)))}   is the CA certificate to trust`;
-  const openPorts =
-    cluster.tls?.isStrict === true
-      ? ""
-      : "  admin ports accept calls from this machine without a certificate, including calls that stop nodes\n" +
-        "              or read the root key; to require one, stop the cluster and start it with --strict-tls\n";
+  const link = consoleLink(cluster, directory);
   const [first, ...further] = (cluster.regions ?? []).map(({ name, endpoint }) => `${endpoint}   only ${name}`);
   const others = [first ?? [], otherEndpointsOf(cluster.ports), further].flat().map((url) => `\n              ${url}`);
   const served = first === undefined ? `region ${cluster.region}` : "all regions, by the region in the signature";
@@ -216,11 +213,11 @@ function summaryText(
   }
   return `
   endpoint    ${cluster.endpoint}   ${served}${others.join("")}
-  console     ${cluster.console}${login}
-  lab         ${cluster.console}/lab/   lessons and challenges
+  console     ${link}${login}
+  lab         ${link}/lab/   lessons and challenges
   metrics     ${cluster.console}/metrics/all   for Prometheus
 ${keys}${encrypted}  for HTTPS   ${trusted}
-${openPorts}${sharingText(cluster, directory)}`;
+${sharingText(cluster, directory)}`;
 }
 
 async function nextSteps(

@@ -68,6 +68,8 @@ export interface StartClusterOptions {
   readonly deleteWait?: boolean;
   /** Accepts table definitions that DynamoDB rejects and emulators accept, with a warning in the router's log. */
   readonly lenientTables?: boolean;
+  /** The origins, separated by commas, of the pages beyond localhost that may use a cluster without a secret key. */
+  readonly allowOrigins?: string;
   /** Responds to `GET /` with status 400, which health checks for DynamoDB Local expect. */
   readonly rejectGet?: boolean;
   /** Set to false to stop the router from recording requests. */

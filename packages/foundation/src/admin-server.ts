@@ -10,7 +10,7 @@ import { findForeign, isExemptFromHostRule, isOnThisMachine, operatorsPorts } fr
 import { whenRunning, wholeProcess, type ProcessScope } from "./scope/process-scope.ts";
 import { closeAtEnd } from "./scope/real-scoped-server.ts";
 import { needsCertificate } from "./tls/plain-routes.ts";
-import { isOfAnotherUser } from "./tls/real-caller.ts";
+import { callerOf } from "./tls/real-caller.ts";
 import { acceptMembers, isFromMember, lacksCertificate } from "./tls/real-ports.ts";
 import type { PortTls } from "./tls/tls-flags.ts";
 
@@ -77,11 +77,11 @@ export function startAdminServer(options: AdminOptions, listening: (port: number
       const sender = { method: request.method ?? "", host, origin };
       const foreign = findForeign({ ...operatorsPorts.process, servesAnyHost }, sender);
       if (foreign !== undefined) return { status: 403, json: { error: messageByHeader[foreign] } };
-      if (lacksCertificate(request, options.tls)) return { status: 403, json: { error: needsCertificate } };
+      if (await lacksCertificate(request, options.tls)) return { status: 403, json: { error: needsCertificate } };
       const { socket } = request;
       const mayKnowSecrets = async (): Promise<boolean> =>
         isFromMember(request) ||
-        (isOnThisMachine(socket.remoteAddress, { host, origin }) && !(await isOfAnotherUser(socket)));
+        (isOnThisMachine(socket.remoteAddress, { host, origin }) && (await callerOf(socket)) !== "other");
       return route({
         query: new URLSearchParams(search),
         mayKnowSecrets,

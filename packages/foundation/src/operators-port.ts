@@ -70,6 +70,6 @@ function isOwnHost(host: string): boolean {
 }
 
 /** Matches an IP address, localhost, or a name without dots (as in container networks), with an optional port. */
-function isPlainHost(host: string): boolean {
+export function isPlainHost(host: string): boolean {
   return /^(\[[0-9a-f:.]+\]|\d{1,3}(\.\d{1,3}){3}|[a-z0-9_-]+|[a-z0-9-]+\.localhost)(:\d+)?$/i.test(host);
 }

@@ -97,6 +97,10 @@ export class Connection implements ExchangeConnection, RequestEvents {
     socket.on("timeout", () => this.#stalled());
   }
 
+  get socket(): Socket {
+    return this.#socket;
+  }
+
   /** Whether no request or response is in flight. */
   get isIdle(): boolean {
     if (this.#http2 !== undefined) return this.#http2.isIdle;

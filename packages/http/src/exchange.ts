@@ -1,5 +1,6 @@
 // An exchange: one request of a connection, received in chunks, and its response.
 import { assert } from "@azimuth/foundation/assert.ts";
+import type { CallerSocket } from "@azimuth/foundation/tls/real-caller.ts";
 import type { RequestHead } from "./request-head.ts";
 
 export interface RawResponse {
@@ -18,6 +19,7 @@ export interface RawResponse {
 
 /** The part of a connection that its exchanges use. */
 export interface ExchangeConnection {
+  readonly socket: CallerSocket;
   /** The client's IP address. */
   readonly remote: string;
   readonly isEncrypted: boolean;
@@ -49,6 +51,8 @@ export interface RequestConnection {
 /** A complete request and the means to respond to it, for any version of HTTP. */
 export interface ReceivedRequest extends RequestConnection {
   readonly head: Pick<RequestHead, "method" | "url" | "headers" | "repeated">;
+  /** The connection, only for finding out who the client is. */
+  readonly socket: CallerSocket;
   readonly remote: string;
   /** Whether the request arrived over TLS. */
   readonly isEncrypted: boolean;
@@ -87,6 +91,10 @@ export class Exchange implements ReceivedRequest {
     this.#connection = connection;
     this.head = head;
     this.isFirstRequest = isFirstRequest;
+  }
+
+  get socket(): CallerSocket {
+    return this.#connection.socket;
   }
 
   get remote(): string {

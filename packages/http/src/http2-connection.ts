@@ -125,6 +125,7 @@ class Http2Exchange implements ReceivedRequest {
   readonly #owner: Http2Owner;
   readonly #stream: ServerHttp2Stream;
   readonly head: ReceivedRequest["head"];
+  readonly socket: Socket;
   readonly remote: string;
   readonly isEncrypted: boolean;
   #chunks: Buffer[] = [];
@@ -146,6 +147,7 @@ class Http2Exchange implements ReceivedRequest {
     this.#owner = owner;
     this.#stream = stream;
     this.isFirstRequest = isFirstRequest;
+    this.socket = socket;
     this.remote = socket.remoteAddress ?? "";
     this.isEncrypted = "encrypted" in socket;
     const { ":method": method = "", ":path": url = "/", ":authority": authority } = received;

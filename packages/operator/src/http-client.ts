@@ -10,6 +10,7 @@ import type { Logger } from "@azimuth/foundation/logger.ts";
 import { isLoopback } from "@azimuth/foundation/operators-port.ts";
 import { Agent, request } from "@azimuth/foundation/real-http.ts";
 import { isPlainRoute } from "@azimuth/foundation/tls/plain-routes.ts";
+import { canTellCallers } from "@azimuth/foundation/tls/real-caller.ts";
 import { type MutualTls, openMutualTls } from "@azimuth/foundation/tls/real-tls.ts";
 import type { PortTls } from "@azimuth/foundation/tls/tls-flags.ts";
 import type { AddressBook } from "@azimuth/rpc/address-book.ts";
@@ -32,6 +33,7 @@ const openedAtBySocket = new WeakMap<Socket, number>();
  */
 export function createFetchJson(tls?: PortTls, log?: Logger, addresses?: AddressBook): FetchJson {
   const lookup = addresses && lookupIn(addresses);
+  const localCaller = canTellCallers() ? "owner" : "unknown";
   let mutual: MutualTls | undefined;
   let mutualAgent: HttpAgent | undefined;
   const send: FetchJson = async (text, options) => {
@@ -43,7 +45,8 @@ export function createFetchJson(tls?: PortTls, log?: Logger, addresses?: Address
       return over(() => connect({ host, port: Number(url.port || 443), ...(isIP(host) ? {} : { servername: host }) }));
     }
     if (tls?.folder === undefined || options.isPublic === true || publicPaths.test(url.pathname)) return over();
-    if (!tls.isStrict && isPlainRoute(`${options.method ?? "GET"} ${url.pathname}`, { isLoopback: isLoopback(host) })) {
+    const caller = isLoopback(host) ? localCaller : "remote";
+    if (!tls.isStrict && isPlainRoute(`${options.method ?? "GET"} ${url.pathname}`, caller)) {
       const result = await over();
       if (result.kind !== "reply" || result.status !== 403) return result;
     }

@@ -10,11 +10,13 @@ import { isHostAmong, isLoopback } from "@azimuth/foundation/operators-port.ts";
 import { whenRunning, wholeProcess, type ProcessScope } from "@azimuth/foundation/scope/process-scope.ts";
 import { createServer } from "@azimuth/foundation/real-http.ts";
 import { needsCertificate } from "@azimuth/foundation/tls/plain-routes.ts";
+import { callerOf } from "@azimuth/foundation/tls/real-caller.ts";
 import type { Certificates } from "@azimuth/foundation/tls/real-certificates.ts";
 import { hasValidLogin, type Login } from "@azimuth/foundation/tls/real-login.ts";
 import { acceptHttps, acceptMembers, isFromMember, lacksCertificate } from "@azimuth/foundation/tls/real-ports.ts";
 import type { PortTls } from "@azimuth/foundation/tls/tls-flags.ts";
 import { acceptsGzip, failure, rejectCrossSite, type HttpHandler, type HttpReply, type HttpRequest } from "./http.ts";
+import { isPasswordOf, passwordInCookie, redirectWithCookie, splitLink } from "./login-link.ts";
 
 const bodyBytesMax = 64 * 1024;
 /** A browser opens six connections, and a class opens the console at the same time. */
@@ -22,6 +24,9 @@ const connectionsMax = { agent: 256, console: 1_024 } as const;
 /** A shorter body fits into one packet. */
 const compressedBytesMin = 1_024;
 const monitoringPaths: readonly string[] = ["/health", "/metrics"];
+const consoleOfAnother =
+  "This console serves only the user who started the cluster. If that is you, use the address that " +
+  "`azimuth start` prints; it can be run again. To admit another user, set AZIMUTH_LOGIN or AZIMUTH_ALLOW_USERS.";
 
 export interface HttpServer {
   /** The host:port on which it listens, with the actual port if 0 was requested. */
@@ -95,23 +100,31 @@ async function handle(options: HttpServerOptions, request: IncomingMessage): Pro
   const method = request.method ?? "GET";
   const headers = request.headers as Record<string, string | undefined>;
   const { login, guestLogin, port } = options;
-  const asksLogin =
-    login !== undefined &&
-    !monitoringPaths.includes(request.url ?? "") &&
-    (login.isAskedOnLoopback || !isLoopback(request.socket.remoteAddress));
+  const [, target = "/", query = ""] = /^([^?]*)(.*)$/.exec(request.url ?? "/") ?? [];
+  const { password, path } = splitLink(target);
+  const { localPort = 0 } = request.socket;
+  const hasLink = login?.isAskedOnLoopback === false && isPasswordOf(login, password);
+  const hasCookie =
+    login?.isAskedOnLoopback === false && isPasswordOf(login, passwordInCookie(headers["cookie"], localPort));
+  const asksLogin = login !== undefined && !hasLink && !hasCookie && (await needsLogin(login, path, request.socket));
   // A browser has no certificate of the cluster, and sends a login to no other name that resolves to this address.
   const servesHost = asksLogin || isFromMember(request) || isHostAmong(headers["host"] ?? "", options.names ?? []);
   const rejection = rejectCrossSite(port, { method, headers }, { servesHost });
   if (rejection !== undefined) return rejection;
-  if (lacksCertificate(request, options.tls)) return failure(403, needsCertificate);
+  if (await lacksCertificate(request, options.tls)) return failure(403, needsCertificate);
   const isGuest = guestLogin !== undefined && hasValidLogin(headers["authorization"], { text: guestLogin });
   if (asksLogin && !isGuest && !hasValidLogin(headers["authorization"], login)) {
     const challenge = { "www-authenticate": 'Basic realm="Azimuth", charset="UTF-8"' };
     const message =
       `This ${port} asks for a name and a password: put NAME:PASSWORD@ before the host in its address` +
       `${port === "console" ? ", or set AZIMUTH_LOGIN" : ""}.`;
+    const isLocalConsole = port === "console" && !login.isAskedOnLoopback && isLoopback(request.socket.localAddress);
+    // A browser would hide the advice behind its dialog, for a login that only a shared cluster prints.
+    if (isLocalConsole && guestLogin === undefined) return failure(403, consoleOfAnother);
     return { ...failure(401, message), headers: challenge };
   }
+  if (hasLink && method === "GET" && headers["accept"]?.includes("text/html"))
+    return redirectWithCookie(login, localPort, path + query);
   const text = await readBody(request);
   if (text === undefined) return failure(413, `The body is longer than ${bodyBytesMax} bytes.`);
   let body: unknown;
@@ -120,8 +133,15 @@ async function handle(options: HttpServerOptions, request: IncomingMessage): Pro
   } catch {
     return failure(400, "The body is not JSON.");
   }
-  const path = (request.url ?? "/").split("?")[0] ?? "/";
   return options.handler({ method, path, headers, body, isGuest });
+}
+
+async function needsLogin({ isAskedOnLoopback }: Login, path: string, socket: Socket): Promise<boolean> {
+  if (monitoringPaths.includes(path)) return false;
+  if (isAskedOnLoopback) return true;
+  // A scraper on this machine has a user of its own.
+  if (path === "/metrics/all" && isLoopback(socket.remoteAddress)) return false;
+  return (await callerOf(socket)) !== "owner";
 }
 
 async function readBody(request: IncomingMessage): Promise<string | undefined> {

@@ -9,6 +9,7 @@ import { enforcements } from "@azimuth/capacity/enforcement.ts";
 import { partitionUnitsIn } from "@azimuth/capacity/partition-units.ts";
 import { functionSecondsMax, targetsIn } from "@azimuth/consumers/functions/function-flags.ts";
 import { FlagError, timerMsMax } from "@azimuth/foundation/flags.ts";
+import { originsIn } from "@azimuth/foundation/foreign-pages.ts";
 import { checkRegions, regionsIn } from "@azimuth/regions/region-names.ts";
 import { rowOf, type OptionDeclaration, type OptionRow, type ValueOf } from "./options/declaration.ts";
 import { readModes } from "./read-mode.ts";
@@ -142,6 +143,14 @@ const declarations = {
     type: "boolean",
     default: false,
     help: "Listen for other machines on the endpoint and on the console, which then requires a login",
+  },
+  allowOrigins: {
+    type: "string",
+    placeholder: "LIST",
+    validate: originsIn,
+    defaultText: "only pages on localhost",
+    processes: routers,
+    help: "Origins of the web pages that may use a cluster with --no-auth or a published key, or * for all",
   },
   strictTls: {
     type: "boolean",

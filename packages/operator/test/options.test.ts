@@ -26,6 +26,7 @@ function sampleOf(option: ClusterOption): unknown {
     case "string":
       return (
         {
+          allowOrigins: "https://app.example.com",
           otherServices: "http://127.0.0.1:4566",
           partitionUnits: "30,10",
           s3Endpoint: "http://127.0.0.1:9000",

@@ -8,6 +8,7 @@ import { promisify } from "node:util";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { isLoopback } from "@azimuth/foundation/operators-port.ts";
 import { createRealRandom } from "@azimuth/foundation/real-random.ts";
+import { canTellCallers } from "@azimuth/foundation/tls/real-caller.ts";
 import { checkTlsFolder, publicCertificates } from "@azimuth/foundation/tls/real-certificates.ts";
 import { type Login, makeGuestLogin, makeLogin } from "@azimuth/foundation/tls/real-login.ts";
 import { declaredTablesFile } from "@azimuth/harness/tables/create-tables.ts";
@@ -140,7 +141,7 @@ function openFetchJson(host: ConsoleHost, flags: ConsoleArguments, log: Logger):
     fetchJson(url, agents.some((agent) => url.startsWith(`http://${agent}/`)) ? { ...options, headers } : options);
 }
 
-/** Returns the required login, if any. The console has the cluster's privileges, so strict mode always needs one. */
+/** Returns the login, unless it is waived. The owner needs a generated one only in strict mode. */
 function chooseLogin(flags: ConsoleArguments, log: Logger): Login | undefined {
   const {
     listen,
@@ -149,10 +150,12 @@ function chooseLogin(flags: ConsoleArguments, log: Logger): Login | undefined {
     plan,
   } = flags;
   if (given !== undefined) return { text: given, isAskedOnLoopback: true };
-  if (isWaived || (!tls.isStrict && isLoopback(splitAddress(listen).host))) return undefined;
+  if (isWaived) return undefined;
   const text = makeLogin(tls.folder);
-  // Other users may read the logs of a local cluster; its start prints the login.
-  if (plan === undefined) log.warn("the console asks for this login; --login sets another", { login: text });
+  const isNeeded = tls.isStrict || !isLoopback(splitAddress(listen).host) || !canTellCallers();
+  // The start of a local cluster prints the login.
+  if (plan === undefined && isNeeded)
+    log.warn("the console asks for this login; --login sets another", { login: text });
   return { text, isAskedOnLoopback: tls.isStrict };
 }
 

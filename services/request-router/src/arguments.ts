@@ -11,7 +11,9 @@ import type { DeliveredFault } from "@azimuth/faults/active-faults.ts";
 import { faultsIn } from "@azimuth/faults/faults-route.ts";
 import { type Address, formatAddress } from "@azimuth/foundation/address.ts";
 import { FlagError, oneOf, parseFlags, parseListen } from "@azimuth/foundation/flags.ts";
+import { originsIn } from "@azimuth/foundation/foreign-pages.ts";
 import { parseMembers } from "@azimuth/foundation/members.ts";
+import { checkAllowedUsers } from "@azimuth/foundation/tls/real-caller.ts";
 import type { LogLevel } from "@azimuth/foundation/logging/winston-logger.ts";
 import {
   type CertificateFiles,
@@ -60,6 +62,8 @@ export interface RouterArguments {
   /** The URL of the emulator for the services that Azimuth lacks. */
   readonly otherServices: string | undefined;
   readonly rejectGet: boolean;
+  /** The origins of the pages that are served although the cluster's key is no secret. */
+  readonly origins: readonly string[];
   /** A file that exists until the tables of --tables have been created. */
   readonly startingFile: string | undefined;
   readonly config: RequestRouterConfig;
@@ -95,6 +99,7 @@ export function parseRouterArguments(
   environment: Readonly<Record<string, string | undefined>>,
 ): RouterArguments {
   const flags = parseFlags(routerFlags, words, environment);
+  checkAllowedUsers(environment);
   const options = processOptionsIn("request-router", flags);
   const record = oneOf("record", flags.record, ["outline", "off"] satisfies readonly RecordDetail[]) as RecordDetail;
   const listen = parseListen("listen", flags.listen);
@@ -118,6 +123,7 @@ export function parseRouterArguments(
     regions: regionSettingsIn(flags, options),
     otherServices: options.otherServices,
     rejectGet: options.rejectGet,
+    origins: originsIn(options.allowOrigins),
     startingFile: flags["starting-file"] === "" ? undefined : flags["starting-file"],
     config: {
       ...options,

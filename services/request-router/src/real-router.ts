@@ -15,6 +15,7 @@ import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { AdminRequest } from "@azimuth/foundation/admin-server.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { PrometheusMetrics } from "@azimuth/foundation/metrics.ts";
+import { isLoopback } from "@azimuth/foundation/operators-port.ts";
 import { createRealRandom } from "@azimuth/foundation/real-random.ts";
 import { settleWithin } from "@azimuth/foundation/scope/process-scope.ts";
 import { checkTlsFolder, publicCertificates, publicNames } from "@azimuth/foundation/tls/real-certificates.ts";
@@ -35,6 +36,7 @@ import { clientTokenRoutes } from "./client-token-routes.ts";
 import { createHttpServer } from "./http-server.ts";
 import { createSignalMetrics } from "./metrics/signal-metrics.ts";
 import { createForwarder } from "./other-services/real-forwarder.ts";
+import { createGate } from "./ports/public-key-gate.ts";
 import { openWhenStarted } from "./ports/real-starting-file.ts";
 import { recordRoutes, replicationRoutes } from "./record/record-routes.ts";
 import { gatewayOf, openRegions } from "./regions/real-regions.ts";
@@ -121,6 +123,14 @@ function start(
       log,
       scope,
       certificates,
+      gate: createGate({
+        authentication: config.authentication,
+        rootKeys: () => router.map().credentials,
+        origins: args.origins,
+        names: hosts,
+        isOnLoopback: isLoopback(listen.host),
+        log,
+      }),
       rejectGet: args.rejectGet,
       forward: args.otherServices === undefined ? undefined : createForwarder(args.otherServices, clock, scope),
       isHealthy: () => router.isReady(),

@@ -1,8 +1,10 @@
 // The HTTP server that stands between the program under test and the temporary cluster, and the client that forwards
-// its requests. It listens on the loopback interface only.
+// its requests. It listens on the loopback interface only, and serves neither other users nor foreign web pages.
 import { once } from "node:events";
 import { Agent, createServer, request as httpRequest, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
+import { serveOnlyOwner } from "@azimuth/foundation/tls/real-caller.ts";
+import { createPageFilter } from "@azimuth/harness/guard/real-foreign-pages.ts";
 import type { Headers, HttpRequest, HttpResponse, Reply } from "@azimuth/harness/http-messages.ts";
 import type { Proxy } from "./explore-deps.ts";
 
@@ -29,11 +31,12 @@ export async function startRealProxy(
     if (method === "GET" && headers.authorization === undefined) outgoing.setHeader("connection", "close");
     outgoing.writeHead(reply.status, replyHeaders).end(reply.body);
   };
+  const refusesPage = createPageFilter();
   // A program may wait in a debugger for any length of time, so no connection times out.
   const server = createServer({ keepAliveTimeout: 0, requestTimeout: 0, maxHeaderSize }, (incoming, outgoing) => {
-    respond(incoming, outgoing).catch(() => incoming.socket.destroy());
+    if (!refusesPage(incoming, outgoing)) respond(incoming, outgoing).catch(() => incoming.socket.destroy());
   });
-  await once(server.listen(0, "127.0.0.1"), "listening");
+  await once(serveOnlyOwner(server).listen(0, "127.0.0.1"), "listening");
   const { hostname, port } = new URL(upstream);
   return {
     endpoint: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,

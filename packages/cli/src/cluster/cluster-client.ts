@@ -7,9 +7,8 @@ import { EventReader } from "@azimuth/console/event-reader.ts";
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import { isResponseFault } from "@azimuth/faults/fault-names.ts";
 import { serializeFault } from "@azimuth/faults/legacy-names.ts";
-import { makeLogin } from "@azimuth/foundation/tls/real-login.ts";
 import { fetchJsonOf } from "@azimuth/local-cluster/local-agent.ts";
-import { readLocalCluster, tlsFolder } from "@azimuth/local-cluster/local-files.ts";
+import { readLocalCluster } from "@azimuth/local-cluster/local-files.ts";
 import { actOnProcesses } from "@azimuth/operator/act-on-processes.ts";
 import { listedFaults } from "@azimuth/operator/agents/listed-faults.ts";
 import { collectCapacity, type CapacityReport } from "@azimuth/operator/capacity-report.ts";
@@ -31,6 +30,7 @@ import type { RequestLogQuery } from "@azimuth/tracing/trace-types.ts";
 import { isInstanceName } from "@azimuth/zonal-service/instances/placement.ts";
 import { heatRowsMax } from "../capacity/heat-text.ts";
 import { CommandError } from "../command-error.ts";
+import { consoleLogin } from "./console-access.ts";
 import type { CommandContext } from "../context.ts";
 import { dataDirectory } from "../invocation.ts";
 import { consoleOf, withConsoleLogin, type Where } from "../where.ts";
@@ -131,14 +131,8 @@ function localClient(
     return call();
   };
   const status = (): Promise<ClusterStatus> => whenRunning(() => collectStatus(fetchJson, sources, now()));
-  const fetchConsole: FetchJson = (url, options) => {
-    const login = cluster.inherited?.hasLogin
-      ? environment["AZIMUTH_LOGIN"]
-      : cluster.tls?.isStrict
-        ? makeLogin(tlsFolder(directory))
-        : undefined;
-    return fetchJson(url, { ...options, headers: loginHeaders(login) });
-  };
+  const fetchConsole: FetchJson = (url, options) =>
+    fetchJson(url, { ...options, headers: loginHeaders(consoleLogin(cluster, directory, environment)) });
   const readService = async (): Promise<ClusterStatus["service"]> => {
     const reply = await fetchConsole(`${cluster.console}/api/service`, { timeoutMs: statusTimeoutMs });
     return (((reply.kind === "reply" && reply.body) || {}) as Pick<ClusterStatus, "service">).service;

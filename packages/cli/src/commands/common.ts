@@ -29,7 +29,7 @@ export const targetArgument: Argument = {
 };
 
 export function parseWhere({ console, data }: FlagValues<typeof whereFlags>): Where {
-  if (console !== undefined && !/^https?:\/\/[^/]+\/?$/.test(console)) {
+  if (console !== undefined && !/^https?:\/\/[^/]+(\/login\/\w+)?\/?$/.test(console)) {
     throw new UsageError(`--console must be a URL like http://127.0.0.1:8080, not ${console}`);
   }
   if (console !== undefined && data !== undefined) throw new UsageError("Give --console or --data, not both");

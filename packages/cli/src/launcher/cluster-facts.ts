@@ -2,6 +2,7 @@
 import { makeLogin } from "@azimuth/foundation/tls/real-login.ts";
 import type { StartedCluster } from "@azimuth/local-cluster/local-cluster.ts";
 import { tlsFolder } from "@azimuth/local-cluster/local-files.ts";
+import { consoleLink } from "../cluster/console-access.ts";
 import { generatedGuestLogin } from "../cluster/shared-addresses.ts";
 import type { Environment } from "../context.ts";
 import type { ClusterFacts } from "../library/keeper.ts";
@@ -17,7 +18,8 @@ export function clusterFacts(
   const isWaived = ["1", "true"].includes(environment["AZIMUTH_NO_LOGIN"] ?? "");
   const isGenerated = !isWaived && (cluster.tls?.isStrict === true || cluster.shared === true);
   const login = environment["AZIMUTH_LOGIN"] || (isGenerated ? makeLogin(tlsFolder(directory)) : undefined);
-  const { endpoint, console: controlUrl, region, regions } = cluster;
+  const { endpoint, region, regions } = cluster;
+  const controlUrl = consoleLink(cluster, directory);
   const guestLogin = generatedGuestLogin(cluster, directory);
   const optional = { ...(regions && { regions }), ...(warnings && { warnings }), ...(guestLogin && { guestLogin }) };
   return { endpoint, controlUrl, region, credentials, directory, login, ...optional };

@@ -3,6 +3,7 @@
 // to standard input, which the system closes however the harness ends.
 import { fstatSync } from "node:fs";
 import { isatty } from "node:tty";
+import { callersWithoutKey } from "../cluster/console-access.ts";
 import { addressesText } from "../cluster/shared-addresses.ts";
 import type { CommandContext, Environment } from "../context.ts";
 import { onInterrupt } from "../terminal/on-interrupt.ts";
@@ -47,7 +48,7 @@ function announce(
 ): void {
   const { endpoint, controlUrl, region, regions, credentials, login, guestLogin, warnings } = cluster;
   if (launch.options.auth === false) {
-    warn("AUTHENTICATION IS OFF: any credentials work, and anyone who reaches the port has full access.");
+    warn(`AUTHENTICATION IS OFF: any credentials work, and ${callersWithoutKey(launch.options.shared)}.`);
   }
   if (launch.options.shared === true) {
     const portOf = (url: string): string => new URL(url).port || "80";

@@ -1,9 +1,12 @@
 // The routes that host agents, nodes and routers serve over plain HTTP in a cluster with a certificate authority. Every
 // other route needs a certificate of the cluster. These are the routes of the first version, on which scripts, health
 // checks and Prometheus rely, so the lists never grow. `--strict-tls` closes them too.
+import type { Caller } from "./real-caller.ts";
 
-const forMonitors: readonly string[] = ["GET /health", "GET /status", "GET /metrics", "GET /processes"];
-const onLoopback: readonly string[] = [
+const forEveryone: readonly string[] = ["GET /health", "GET /metrics"];
+/** Another machine reaches these only on a private network, because a local cluster's admin ports are on loopback. */
+const forMonitors: readonly string[] = ["GET /status", "GET /processes"];
+const forOwner: readonly string[] = [
   "GET /bootstrap-credentials",
   "POST /drain",
   "POST /split",
@@ -19,7 +22,9 @@ const onLoopback: readonly string[] = [
 export const needsCertificate =
   "This route is served only over HTTPS, with a certificate of the cluster: `azimuth certificate` prints one.";
 
-/** Returns whether a route, such as "GET /health", is served without a certificate. */
-export function isPlainRoute(route: string, { isLoopback }: { readonly isLoopback: boolean }): boolean {
-  return forMonitors.includes(route) || (isLoopback && onLoopback.includes(route));
+/** Returns whether a route, such as "GET /health", is served to this caller without a certificate. */
+export function isPlainRoute(route: string, caller: Caller): boolean {
+  if (forEveryone.includes(route)) return true;
+  if (forMonitors.includes(route)) return caller === "owner" || caller === "remote";
+  return caller === "owner" && forOwner.includes(route);
 }

@@ -1,37 +1,129 @@
-// Determines whether a client on loopback belongs to another user of the machine. This process's own user and the
-// superuser can read the cluster's files, so they may also be given its secrets. Linux lists the owner of every socket
-// in /proc/net (proc_net(5)); other systems do not, and there no client is known to be another user.
-import { readFile } from "node:fs/promises";
-import type { Socket } from "node:net";
+// Determines who is at the other end of an accepted connection (docs/internals/decisions/0040-local-callers.md). The
+// owner is this process's user, and whoever can read its files anyway: the superuser, and the user who ran sudo.
+// AZIMUTH_ALLOW_USERS adds others. A connection is looked up once, and only when something asks about it.
+import { subscribe } from "node:diagnostics_channel";
+import type { Server, Socket } from "node:net";
+import { release } from "node:os";
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { FlagError } from "../flags.ts";
+import { isLoopback } from "../operators-port.ts";
+import { findSocketOwner, listsSockets } from "./real-socket-owners.ts";
 
-/** The number of attempts to find a socket. The kernel may omit one from a listing while others open and close. */
-const listingsMax = 3;
+/**
+ * "other" is another user of this machine, or a local client that has closed its socket. "unknown" is a local client on
+ * a system that cannot tell its user. "remote" has not come through a loopback address.
+ */
+export type Caller = "owner" | "other" | "unknown" | "remote";
 
-export async function isOfAnotherUser({ localPort = 0, remotePort = 0 }: Socket): Promise<boolean> {
-  for (let listing = 0; listing < listingsMax; listing++) {
-    const sockets = await listSockets();
-    if (sockets.length === 0) return false;
-    const callers = sockets.filter(({ from, to, isOpen }) => isOpen && from === remotePort && to === localPort);
-    if (callers.length > 0) return callers.some(({ user }) => user !== 0 && user !== process.geteuid?.());
-  }
-  return true;
+/** An accepted connection, for code that only passes it on to `callerOf`. */
+export type CallerSocket = Socket;
+
+export const servesOnlyOwner =
+  "This cluster serves only the user who started it. To admit another user of this machine, " +
+  "start it with that user's ID in AZIMUTH_ALLOW_USERS.";
+
+/** The header by which the gateway marks another user's request. It needs no signature, because it grants nothing. */
+export const otherUserHeader = "x-azimuth-other-user";
+
+const callerBySocket = new WeakMap<Socket, Caller | Promise<Caller>>();
+/** The addresses of the connections that this process has opened, once `serveOnlyOwner` is in use. */
+let ownConnections: Set<string> | undefined;
+
+/** Returns whether the system tells the user of every local client. */
+export function canTellCallers(): boolean {
+  return listsSockets() && !isWsl();
 }
 
-async function listSockets() {
-  const tables = await Promise.all(["tcp", "tcp6"].map(readTable));
-  const portOf = (address = ""): number => Number.parseInt(address.slice(-4), 16);
-  return tables
-    .flatMap((table) => table.trim().split("\n").slice(1))
-    .map((line) => {
-      const fields = line.trim().split(/\s+/);
-      // A socket that its process has closed has no inode, and is listed as the superuser's.
-      return { from: portOf(fields[1]), to: portOf(fields[2]), user: Number(fields[7]), isOpen: fields[9] !== "0" };
-    });
-}
-
-function readTable(name: string): Promise<string> {
-  return readFile(`/proc/net/${name}`, "latin1").catch((error: NodeJS.ErrnoException) => {
-    if (error.code === "ENOENT" || error.code === "EACCES") return "";
-    throw error;
+/** Returns a promise only until the connection's lookup has ended. The promise never rejects. */
+export function callerOf(socket: Socket): Caller | Promise<Caller> {
+  const known = callerBySocket.get(socket);
+  if (known !== undefined) return known;
+  const pending = lookUp(socket).then((caller) => {
+    callerBySocket.set(socket, caller);
+    return caller;
   });
+  callerBySocket.set(socket, pending);
+  return pending;
+}
+
+async function lookUp(socket: Socket): Promise<Caller> {
+  const { remoteAddress, remotePort = 0, localAddress, localPort = 0 } = socket;
+  if (remoteAddress === undefined || localAddress === undefined) return "other";
+  // A local client can choose any of the machine's addresses as its source.
+  if (!isLoopback(remoteAddress) && !isLoopback(localAddress)) return "remote";
+  if (!listsSockets()) return "unknown";
+  if (ownConnections !== undefined) {
+    // A client in this process learns of its connection in the same turn as the server.
+    await nextTurn();
+    if (ownConnections.has(`${remoteAddress} ${remotePort} ${localAddress} ${localPort}`)) return "owner";
+  }
+  const user = await findSocketOwner(
+    { address: remoteAddress, port: remotePort },
+    { address: localAddress, port: localPort },
+  );
+  if (user !== undefined) return isOwner(user) ? "owner" : "other";
+  return isWsl() && socket.readable ? "unknown" : "other";
+}
+
+/** The programs of Windows reach WSL's loopback, but may have no socket in its tables. */
+function isWsl(): boolean {
+  return /microsoft/i.test(release());
+}
+
+function isOwner(user: number): boolean {
+  const own = process.geteuid?.();
+  const admitted = [String(own), "0", own === 0 ? process.env["SUDO_UID"] : undefined, ...allowedUsers(process.env)];
+  return admitted.includes(String(user));
+}
+
+function allowedUsers(environment: Readonly<Record<string, string | undefined>>): readonly string[] {
+  return environment["AZIMUTH_ALLOW_USERS"]?.match(/[^\s,]+/g) ?? [];
+}
+
+/** Throws a FlagError if AZIMUTH_ALLOW_USERS has an entry that would admit nobody. */
+export function checkAllowedUsers(environment: Readonly<Record<string, string | undefined>>): void {
+  const wrong = allowedUsers(environment).find((user) => !/^(0|[1-9]\d*)$/.test(user));
+  if (wrong === undefined) return;
+  throw new FlagError(`AZIMUTH_ALLOW_USERS lists user IDs, as \`id -u NAME\` prints them, not "${wrong}"`);
+}
+
+/**
+ * Makes a relay or proxy refuse other users with status 403, because the cluster would take its connections for the
+ * owner's. The server's present "connection" listeners get a socket after its lookup; later ones get it at once.
+ */
+export function serveOnlyOwner<Own extends Server>(server: Own): Own {
+  ownConnections ??= watchOwnConnections();
+  const listeners = server.listeners("connection");
+  const admit = async (socket: Socket): Promise<void> => {
+    const caller = await callerOf(socket.on("error", () => undefined));
+    if (socket.destroyed) return;
+    if (caller === "other") {
+      const response = `HTTP/1.1 403 Forbidden\r\nConnection: close\r\n\r\n${servesOnlyOwner}\n`;
+      // Unread data would reset the connection before the client has read the response.
+      return void socket
+        .setTimeout(1_000, () => socket.destroy())
+        .resume()
+        .end(response);
+    }
+    // The listeners get the socket as if it had never been paused.
+    Object.assign(socket, { readableFlowing: null });
+    for (const listener of listeners) listener.call(server, socket);
+    socket.read(0);
+  };
+  Object.assign(server, { pauseOnConnect: true });
+  return server.removeAllListeners("connection").on("connection", (socket: Socket) => void admit(socket));
+}
+
+/** A drill's requests pass through several ports of its own process, and need no lookup at each. */
+function watchOwnConnections(): Set<string> {
+  const connections = new Set<string>();
+  subscribe("net.client.socket", (message) => {
+    const { socket } = message as { readonly socket: Socket };
+    socket.once("connect", () => {
+      const key = `${socket.localAddress} ${socket.localPort} ${socket.remoteAddress} ${socket.remotePort}`;
+      connections.add(key);
+      socket.once("close", () => connections.delete(key));
+    });
+  });
+  return connections;
 }

@@ -1,4 +1,4 @@
-// The login of a console or a host agent: NAME:PASSWORD, with HTTP Basic authentication. A port that other machines can
+// The login of a console or a host agent: NAME:PASSWORD, with HTTP Basic authentication. A port that others can
 // reach is never left unprotected by oversight: if no login is given, one is generated.
 import { createHash, randomBytes, timingSafeEqual } from "node:crypto";
 import { FlagError, type FlagValues } from "../flags.ts";
@@ -15,7 +15,7 @@ export interface LoginOptions {
 export interface Login {
   /** The login as NAME:PASSWORD. */
   readonly text: string;
-  /** False if only clients on other machines must log in. */
+  /** False if the owner need not log in on loopback (real-caller.ts). A link or a cookie may then hold the login. */
   readonly isAskedOnLoopback: boolean;
 }
 

@@ -4,8 +4,8 @@ import type { IncomingMessage, Server } from "node:http";
 import type { Socket } from "node:net";
 import type { TLSSocket } from "node:tls";
 import type { Logger } from "../logger.ts";
-import { isLoopback } from "../operators-port.ts";
 import { isPlainRoute } from "./plain-routes.ts";
+import { callerOf } from "./real-caller.ts";
 import type { Certificates } from "./real-certificates.ts";
 import { httpsAcceptor, type MutualTls, openMutualTls } from "./real-tls.ts";
 import type { PortTls } from "./tls-flags.ts";
@@ -34,10 +34,12 @@ export function isFromMember({ socket }: IncomingMessage): boolean {
   return (socket as Partial<TLSSocket>).authorized === true;
 }
 
-export function lacksCertificate(request: IncomingMessage, tls: PortTls | undefined): boolean {
+export async function lacksCertificate(request: IncomingMessage, tls: PortTls | undefined): Promise<boolean> {
   if (tls?.folder === undefined || isFromMember(request)) return false;
   const route = `${request.method} ${request.url?.split("?")[0]}`;
-  return !isPlainRoute(route, { isLoopback: isLoopback(request.socket.remoteAddress) });
+  // Only a route for which the caller matters costs a lookup.
+  if (isPlainRoute(route, "other")) return false;
+  return !isPlainRoute(route, "owner") || !isPlainRoute(route, await callerOf(request.socket));
 }
 
 interface Division {

@@ -6,8 +6,10 @@ import type { ClientRequest, IncomingMessage } from "node:http";
 import { forwardedHeader } from "@azimuth/access/authentication/strict-signatures.ts";
 import { errorResponse, type HttpResponse } from "@azimuth/aws-protocol/http-response.ts";
 import { parseFlags, parseListen } from "@azimuth/foundation/flags.ts";
+import { isLoopback } from "@azimuth/foundation/operators-port.ts";
 import { Agent, request } from "@azimuth/foundation/real-http.ts";
 import { createRealRandom } from "@azimuth/foundation/real-random.ts";
+import { callerOf, otherUserHeader } from "@azimuth/foundation/tls/real-caller.ts";
 import { folderSecret, publicCertificates, requireAuthority } from "@azimuth/foundation/tls/real-certificates.ts";
 import { certificateFlags, certificateIn, portTlsFlags, portTlsIn } from "@azimuth/foundation/tls/tls-flags.ts";
 import type { RawResponse, ReceivedRequest } from "@azimuth/http/exchange.ts";
@@ -69,6 +71,8 @@ function start(host: ProcessHost): void {
   const relay = new Relay(host, urlByRegion, folderSecret(folder, forwardingPurpose));
   clock.every(sweepMs, () => relay.sweep());
   const certificates = publicCertificates({ certificate: certificateIn(flags), folder, hosts: [listen.host] }, log);
+  // Only a router knows whether the key is secret, and it would take the gateway's connections for the owner's.
+  const callerFor = ({ socket }: ReceivedRequest) => (isLoopback(listen.host) ? callerOf(socket) : "remote");
   let server: HttpServer | undefined;
   openWhenStarted(
     clock,
@@ -83,7 +87,11 @@ function start(host: ProcessHost): void {
         region: "",
         certificates,
         isForwardedBehind: flags["other-services"] !== "",
-        relay: (exchange, respond) => relay.pass(exchange, respond),
+        gate(exchange) {
+          const caller = callerFor(exchange);
+          return typeof caller === "string" ? undefined : caller;
+        },
+        relay: (exchange, respond) => relay.pass(exchange, respond, callerFor(exchange) === "other"),
         handle: (_request, _respond, fail) => fail(new Error("the gateway relays every request")),
       })),
   );
@@ -118,13 +126,14 @@ class Relay {
     host.scope.onEnd(() => this.#agent.destroy());
   }
 
-  pass(exchange: ReceivedRequest, respond: Respond): void {
+  pass(exchange: ReceivedRequest, respond: Respond, isOfOtherUser: boolean): void {
     const { method, url: path } = exchange.head;
     const region = chooseRegion(this.#regions, exchange.head);
     const { hostname: host, port } = this.#urlByRegion.get(region) as URL;
     const body = exchange.body();
     const { clock, scope } = this.#host;
     const headers = this.#headersOf(exchange, body);
+    if (isOfOtherUser) headers.push(otherUserHeader, "1");
     const outgoing = request({ host, port, method, path, headers, agent: this.#agent });
     const pending: Pending = { exchange, holdAt: clock.now() + holdAfterMs };
     this.#pending.set(outgoing, pending);

@@ -3,6 +3,7 @@
 import { once } from "node:events";
 import { connect, createServer, type AddressInfo, type Server, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
+import { serveOnlyOwner } from "@azimuth/foundation/tls/real-caller.ts";
 import { isLoopbackHost, plainHost } from "../../hooks/node/aws-hosts.cjs";
 import { GuardError } from "./guard.ts";
 
@@ -30,12 +31,12 @@ export async function requireFreePort(port: number): Promise<void> {
   await Promise.all(listeners.map((listener) => listener.close()));
 }
 
-/** Throws a GuardError if the port is taken on either loopback address. */
+/** Accepts the connections of this user. Throws a GuardError if the port is taken on either loopback address. */
 export async function listenOnLoopback(port: number, accept: (client: Socket) => void): Promise<readonly Listener[]> {
   const listeners: Listener[] = [];
   for (const host of ["127.0.0.1", "::1"]) {
     try {
-      listeners.push(await listen(createServer(socketOptions, accept), host, port));
+      listeners.push(await listen(serveOnlyOwner(createServer(socketOptions, accept)), host, port));
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
       const lacksIpv6 = host === "::1" && (code === "EADDRNOTAVAIL" || code === "EAFNOSUPPORT");

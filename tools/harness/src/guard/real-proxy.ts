@@ -5,6 +5,7 @@ import https from "node:https";
 import { connect, isIP } from "node:net";
 import { unescape } from "node:querystring";
 import { pipeline, type Duplex } from "node:stream";
+import { serveOnlyOwner } from "@azimuth/foundation/tls/real-caller.ts";
 import { isRefusedHost, plainHost, refusalMessage } from "../../hooks/node/aws-hosts.cjs";
 import { proxyFor, type UserProxies } from "./proxy-settings.ts";
 import { joinSockets, listen, portOf, type Listener } from "./real-listeners.ts";
@@ -27,7 +28,7 @@ export function startGuardProxy(spec: ProxySpec): Promise<Listener> {
     if (typeof url === "string") rejectTunnel(client, `403 ${url}`);
     else tunnel(client, url, proxyFor(spec.own, url));
   });
-  return listen(server, "127.0.0.1", 0);
+  return listen(serveOnlyOwner(server), "127.0.0.1", 0);
 }
 
 /** Returns the destination, or the reason for its refusal. */

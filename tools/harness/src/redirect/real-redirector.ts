@@ -5,8 +5,10 @@ import http, { type IncomingMessage, type ServerResponse } from "node:http";
 import { buffer } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
 import { crc32 } from "node:zlib";
+import { serveOnlyOwner } from "@azimuth/foundation/tls/real-caller.ts";
 import type { Json } from "../data/item.ts";
 import type { ApplicationTarget } from "../environment/application-environment.ts";
+import { createPageFilter } from "../guard/real-foreign-pages.ts";
 import { listen, type Listener } from "../guard/real-listeners.ts";
 import { EmulatorTables } from "./emulator-tables.ts";
 import { endpointHeader, withCommonHost } from "./local-endpoints.ts";
@@ -35,11 +37,13 @@ export async function startRedirector(target: ApplicationTarget): Promise<Listen
     await relay(await cluster.send(headers, body, abandoned.signal), response, translation.response);
   }
 
+  const refusesPage = createPageFilter();
   const server = http.createServer({ requestTimeout: 0, keepAliveTimeout: 0 }, (request, response) => {
+    if (refusesPage(request, response)) return;
     // SDKs retry after a closed connection, as they would if they had reached the cluster themselves.
     serve(request, response).catch(() => response.destroy());
   });
-  const listener = await listen(server, "127.0.0.1", 0);
+  const listener = await listen(serveOnlyOwner(server), "127.0.0.1", 0);
   return {
     port: listener.port,
     async close() {

@@ -2,6 +2,7 @@
 // breaks the connection, with 504 if a target stays silent, and with 503 if no target is in rotation. It never retries.
 import type { Agent, IncomingMessage, ServerResponse } from "node:http";
 import { createServer } from "@azimuth/foundation/real-http.ts";
+import { serveOnlyOwner } from "@azimuth/foundation/tls/real-caller.ts";
 import { listen, type Listener } from "@azimuth/harness/guard/real-listeners.ts";
 import type { ServiceEvidence, UserFailure } from "../evidence.ts";
 import { headerBytesMax, requestHeadBytesMax, requestLineBytesMax } from "../network/header-limits.ts";
@@ -62,7 +63,7 @@ export async function openBalancerServer(deps: BalancerServerDeps, spec: Balance
   const options = { keepAliveTimeout: 0, requestTimeout: 0, noDelay: true, maxHeaderSize: requestHeadBytesMax };
   const own = { ...spec, queue: new ConnectionQueue() };
   const server = createServer(options, (request, response) => serve(deps, own, request, response));
-  watchAcceptQueue(server, deps.evidence);
+  watchAcceptQueue(serveOnlyOwner(server), deps.evidence);
   if (deps.isRecording) {
     passWebSockets(server, ({ headers }) => {
       const route = deps.route(stickyPattern.exec(headers.cookie ?? "")?.[1]);

@@ -17,6 +17,7 @@ import type { Deployment, DeploymentRequest } from "../deployment.ts";
 import type { CallStacks } from "../network/call-stacks.ts";
 import { openLink } from "../network/real-link.ts";
 import { withHeaderLimit } from "../network/real-proxy.ts";
+import { servesOtherUsers } from "../network/real-open-endpoint.ts";
 import { openRelay } from "../network/real-relay.ts";
 import { programOf } from "../programs.ts";
 import type { ServiceSpec } from "../spec.ts";
@@ -184,6 +185,7 @@ async function wire(
   const relay = keep(
     await openRelay(evidence, instance, linkPortByRegion, {
       ...host,
+      isOpenToAll: await servesOtherUsers(cluster.endpoint),
       currentInterception,
       otherServicesPort: others && keep(others).port,
     }),

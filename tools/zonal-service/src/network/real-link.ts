@@ -1,6 +1,7 @@
 // A loopback port that leads to a destination over an impaired link (link.ts). It works below HTTP, so a silent link
 // holds back refusals and resets too, as the loss of a machine does.
 import { createServer, type Socket } from "node:net";
+import { serveOnlyOwner } from "@azimuth/foundation/tls/real-caller.ts";
 import { listen, type Listener } from "@azimuth/harness/guard/real-listeners.ts";
 import { Channel, type ChannelDeps } from "./link.ts";
 
@@ -10,7 +11,7 @@ const chunksMax = 64;
 /** `connect` opens a connection to the destination, which must allow half-open connections. */
 export function openLink(deps: ChannelDeps, connect: () => Socket): Promise<Listener> {
   const server = createServer({ allowHalfOpen: true, noDelay: true }, (client) => joinOverLink(deps, client, connect));
-  return listen(server, "127.0.0.1", 0);
+  return listen(serveOnlyOwner(server), "127.0.0.1", 0);
 }
 
 export function joinOverLink(deps: ChannelDeps, client: Socket, connect: () => Socket): void {

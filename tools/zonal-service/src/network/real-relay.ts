@@ -5,6 +5,7 @@ import type { Agent as HttpAgent, IncomingMessage, ServerResponse } from "node:h
 import { connect, createServer as createTcpServer, type Socket } from "node:net";
 import { instanceHeader } from "@azimuth/faults/instance-header.ts";
 import { Agent, createServer } from "@azimuth/foundation/real-http.ts";
+import { serveOnlyOwner } from "@azimuth/foundation/tls/real-caller.ts";
 import { joinSockets, listen, type Listener } from "@azimuth/harness/guard/real-listeners.ts";
 import { missingServiceOf, type RequestHead } from "@azimuth/auth/requested-service.ts";
 import type { DeploymentRequest } from "../deployment.ts";
@@ -18,6 +19,11 @@ import { forward } from "./real-proxy.ts";
 
 interface RelayOptions extends Pick<DeploymentRequest, "currentInterception"> {
   readonly listenHost: string;
+  /**
+   * True if the endpoint serves every user, because it verifies a secret key. The relay then does too, so that an SDK
+   * that opens a connection for each call does not wait for lookups.
+   */
+  readonly isOpenToAll?: boolean;
   readonly stacks?: CallStacks;
   /** The port of the gateway for the AWS services that the cluster lacks. Without one, the cluster gets those calls. */
   readonly otherServicesPort?: number | undefined;
@@ -38,7 +44,7 @@ export function openRelay(
   evidence: ServiceEvidence,
   instance: Placement,
   linkPortByRegion: ReadonlyMap<string, number>,
-  { listenHost, stacks, currentInterception, otherServicesPort }: RelayOptions,
+  { listenHost, isOpenToAll, stacks, currentInterception, otherServicesPort }: RelayOptions,
 ): Promise<Listener> {
   const ownPort = linkPortByRegion.get(instance.region) as number;
   const agentBySocket = new WeakMap<Socket, HttpAgent>();
@@ -98,5 +104,5 @@ export function openRelay(
       socket.resume();
     }),
   );
-  return listen(watchAcceptQueue(server, evidence), listenHost, 0);
+  return listen(watchAcceptQueue(isOpenToAll ? server : serveOnlyOwner(server), evidence), listenHost, 0);
 }

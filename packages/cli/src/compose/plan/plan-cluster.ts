@@ -75,7 +75,11 @@ function planEndpoint(request: OverrideRequest): PlannedService {
           ...tableFlags,
           ...(others ? [`--other-services=http://${name}-others:${port}`] : []),
         ],
-        environment: { AZIMUTH_NO_AUTH: "1", AZIMUTH_LOGIN: request.own("console").environment?.["AZIMUTH_LOGIN"] },
+        environment: {
+          AZIMUTH_NO_AUTH: "1",
+          AZIMUTH_LOGIN: request.own("console").environment?.["AZIMUTH_LOGIN"],
+          AZIMUTH_ALLOW_ORIGINS: request.own("router-1").environment?.["AZIMUTH_ALLOW_ORIGINS"],
+        },
         healthcheck: { ...check, test: [...check.test.slice(0, 2), port] },
         volumes: ["azimuth-cluster:/data", ...work],
         ports: [...(address["ports"] as readonly unknown[]), consolePortOf(request)],

@@ -70,7 +70,7 @@ const moduleFolder = pathOfUrl(new URL(".", import.meta.url));`;
 const olderBuiltins = {
   name: "older-builtins",
   setup(build) {
-    build.onResolve({ filter: /^node:(crypto|zlib)$/ }, ({ path, importer }) =>
+    build.onResolve({ filter: /^node:(crypto|util|zlib)$/ }, ({ path, importer }) =>
       importer.includes("node_modules") || importer.startsWith(join(root, "scripts"))
         ? { path, external: true }
         : { path: join(root, "scripts", "package", `older-${path.slice("node:".length)}.mjs`) },

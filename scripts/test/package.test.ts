@@ -5,6 +5,7 @@ import { hash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { parseEnv } from "node:util";
 import { crc32 } from "node:zlib";
 import { root } from "../source-files.ts";
 
@@ -26,6 +27,15 @@ test("checksums and hashes of the package on Node 18 are those of newer ones", a
     assert.equal(olderHash?.("sha1", data, "base64"), hash("sha1", data, "base64"));
     assert.equal(olderHash?.("sha256", data, "binary"), hash("sha256", data, "binary"));
   }
+});
+
+test("the package on Node 18 reads a .env file as newer ones do", async () => {
+  const { olderParseEnv } = await older("util");
+  const text = [
+    "# A=comment\nPLAIN=a b  # remark\nexport  SPACED = c=d\r\nEMPTY=\nHASH=e#f\nTWICE=1\nTWICE=2",
+    `DOUBLE="g # h\\ni" # remark\nSINGLE='j\\n"k"'\nBACK=\`l'm\`\nLINES="n\no"\nOPEN="p\nLAST=q`,
+  ].join("\n");
+  assert.deepEqual(olderParseEnv?.(text), { ...parseEnv(text) });
 });
 
 test("every newer method that the type check allows is polyfilled on Node 18", () => {

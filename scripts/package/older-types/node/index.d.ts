@@ -21,6 +21,10 @@ declare module "dns" {
   }
 }
 
+declare module "node:util" {
+  function parseEnv(content: string): NodeJS.Dict<string>;
+}
+
 declare module "node:zlib" {
   import type { Transform } from "node:stream";
 

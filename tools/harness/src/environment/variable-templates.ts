@@ -3,9 +3,10 @@ import { GuardError } from "../guard/guard.ts";
 import type { Environment } from "../programs/program.ts";
 
 const placeholder = /(?<!\$)\{(\w+)\}/g;
+const placeholderOrVariable = /(?<!\$)\{(env\.)?(\w+)\}/g;
 
-/** Throws a GuardError if a template is invalid. */
-export function expandVariables(templates: readonly string[], endpoint: string): Environment {
+/** `{env.NAME}` stands for a variable of `outer`. Throws a GuardError if a template is invalid. */
+export function expandVariables(templates: readonly string[], endpoint: string, outer: Environment = {}): Environment {
   const { hostname: host, port, protocol } = new URL(endpoint);
   const values = { endpoint, host, port: port || (protocol === "https:" ? "443" : "80") };
   return Object.fromEntries(
@@ -13,7 +14,13 @@ export function expandVariables(templates: readonly string[], endpoint: string):
       const problem = templateProblem(template);
       if (problem !== undefined) throw new GuardError(problem);
       const [name = "", value = ""] = template.split(/=(.*)/s);
-      return [name, value.replaceAll(placeholder, (_whole, key: keyof typeof values) => values[key])];
+      const fill = (_whole: string, prefix: string | undefined, key: string): string => {
+        const found = prefix === undefined ? values[key as keyof typeof values] : outer[key];
+        if (found === undefined)
+          throw new GuardError(`${name} needs the environment variable ${key}, which is not set.`);
+        return found;
+      };
+      return [name, value.replaceAll(placeholderOrVariable, fill)];
     }),
   );
 }

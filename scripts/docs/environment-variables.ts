@@ -155,6 +155,8 @@ export const variableSections: readonly VariableSection[] = [
       AZIMUTH_COMPOSE_SETTING:
         "A setting of that service that the console offers: `title`, `values`, the initial " +
         "`value`, and a PartiQL `statement` that stores it, as YAML.",
+      AZIMUTH_PROJECT_FOLDER:
+        "The folder in which a local cluster was started. The console masks its `.env` files' secrets.",
       AZIMUTH_DRILL_ID: "The id under which a drill reports to the console that has ordered it.",
       AZIMUTH_WRAPPER_PID: "The process that has started a command from the sources. A drill ends with it.",
       AZIMUTH_CONSOLE_EXPERIMENT: "For an experiment that the console runs: its folder and its limits, as JSON.",

@@ -72,7 +72,11 @@ test("after a failed rehearsal the recording is kept for its owner only, outside
 test("in a container the recording is kept in a hidden folder that Git ignores, or a warning says why not", () => {
   const [own, warnings] = [mkdtempSync(join(folder, "project-")), [] as string[]];
   for (const each of [own, join(own, "missing")]) {
-    const context = { invocation: { folder: each }, warn: (text: string) => warnings.push(text) };
+    const context = {
+      invocation: { folder: each, defaultData: each },
+      environment: {},
+      warn: (text: string) => warnings.push(text),
+    };
     keepRecording(context as unknown as CommandContext, { composed: {} } as RecordDrill, []);
   }
   const [name = "", ...others] = readdirSync(own);

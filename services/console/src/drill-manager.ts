@@ -32,6 +32,7 @@ export interface DrillManagerDeps {
   readonly random: Random;
   readonly fetchJson: FetchJson;
   readonly builtInDrills: () => readonly DrillText[];
+  readonly givenSecrets?: DrillDeps["givenSecrets"];
   readonly readCpu?: DrillDeps["readCpu"];
   readonly onUnanswered?: DrillDeps["onUnanswered"];
   /** Without it, the reports and the timeline are only in memory. */

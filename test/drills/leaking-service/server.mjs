@@ -1,9 +1,10 @@
 // A service that logs its settings, returns a token, and reports a failed write as a success that quotes its settings.
 import { createServer } from "node:http";
 import { DynamoDB } from "@aws-sdk/client-dynamodb";
+import { leaked } from "./secrets.mjs";
 
-const { PORT, DATABASE_URL, STRIPE_KEY, API_TOKEN, CI_SECRET } = process.env;
-const settings = [DATABASE_URL, STRIPE_KEY, API_TOKEN, CI_SECRET, process.argv.at(-1)].join(" ");
+const { PORT, DATABASE_URL, STRIPE_KEY, API_TOKEN = "" } = process.env;
+const settings = [DATABASE_URL, STRIPE_KEY, API_TOKEN, leaked()].join(" ");
 const db = new DynamoDB({ maxAttempts: 1, requestHandler: { requestTimeout: 1000, throwOnRequestTimeout: true } });
 let count = 0;
 

@@ -1,10 +1,15 @@
 // Tests which values count as secrets, that none reaches a verdict or a history, and that masking changes no verdict.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { parseEnv } from "node:util";
+import { csvField, escaped } from "@azimuth/harness/report/escape.ts";
+import { acceptedText, parseAccepted } from "@azimuth/problems/accepted-file.ts";
 import { maskOutput } from "@azimuth/zonal-service/traffic/find-secrets.ts";
 import { Secrets } from "@azimuth/zonal-service/traffic/secrets.ts";
+import { parse, stringify } from "yaml";
+import { isCovered, type ScopedProblem } from "../src/judge/problems/accepted-scope.ts";
 import type { DrillVerdict } from "../src/judge/drill-verdict.ts";
-import { concealedOptions, secretsOf } from "../src/evidence/conceal.ts";
+import { concealed, concealedAccepted, concealedOptions, maskedFile, secretsOf } from "../src/evidence/conceal.ts";
 import { Pseudonyms } from "../src/evidence/pseudonyms.ts";
 import { buildVerdict } from "../src/judge/build-verdict.ts";
 import type { History } from "../src/evidence/history.ts";
@@ -151,3 +156,153 @@ for (const name of Object.keys(caseByName).filter((_, position) => position % 4 
     );
   });
 }
+
+const settingsOf = (text: string) => Object.entries(parseEnv(text)) as [string, string][];
+
+test("each value of a .env file is a secret, unless it has the name or the form of a setting", () => {
+  const hidden = settingsOf(`
+    PAYMENT_API_KEY=madeUp4fT9qLw27ZxKb81RnVd
+    DB_PASS=swordfish
+    PIN_CODE_PASSWORD=481516
+    STRIPE=sk_live_4eC39HqLyjWD
+    MAILER="correct horse battery staple"
+    VENDOR=hunter2!
+    LICENCE=123e4567-e89b-12d3-a456-426614174000
+    SEALER=/k3J9xQ2mZ7vB1nL0pR5tY8wE4uI6oAb
+    SIGNER=/k3J9+xQ2mZ7vB1nL0pR5tY8wE4uI6oA=
+  `);
+  const kept = settingsOf(`
+    PORT=3000
+    NODE_ENV=production
+    TABLE=Orders
+    ORDERS_TABLE=Shop-OrdersTable315BB997-1A2B3C4D5E6F7
+    SESSION_TABLE=sessions-v2
+    AWS_REGION=ap-southeast-2
+    AWS_SECRET_ACCESS_KEY=testing
+    DYNAMO=http://localhost:8000
+    CACHE=redis.internal:6379
+    MAIN=src/app.mjs
+    CERTIFICATES=/var/folders/b7Tn3WcY8hJd5/certs
+    OWNER=ada@example.org
+    ACCENT=#1a2b3c
+    WAIT=1500ms
+    MAX_TOKENS=100000
+    AUTH=disabled
+    DB_PASSWORD=test
+    ADMIN_PASSWORD=password
+  `);
+  const urls = settingsOf(
+    "DB=postgres://app:marked1@db/app\nHOOK_URL=https://host/T0/x9Kq2LmP7zRt4\nAPP_LOGIN=ann:marked2",
+  );
+  const secrets = secretsOf({ settings: [...hidden, ...kept, ...urls] });
+  for (const [name, value] of hidden) assert.equal(secrets.removeFrom(`uses ${value}.`), "uses ***.", name);
+  for (const [name, value] of kept) assert.equal(secrets.removeFrom(`uses ${value}.`), `uses ${value}.`, name);
+  assert.deepEqual(
+    urls.map(([, value]) => secrets.removeFrom(value)),
+    ["***", "postgres://app:***@db/app", "https://host/T0/***"],
+  );
+});
+
+test("a short or a common password is masked only beside its name", () => {
+  const secrets = secretsOf({ commands: ["DB_PASSWORD=test app --secret password --db pg://app:pw1@db --auth false"] });
+  assert.equal(
+    secrets.removeFrom(
+      "DB_PASSWORD=test npm test --secret password pg://app:pw1@db: the latest password, --auth false",
+    ),
+    "DB_PASSWORD=*** npm test --secret *** pg://app:***@db: the latest password, --auth false",
+  );
+});
+
+test("the words of a command are secrets by their option or their form, and its paths and names are not", () => {
+  const hidden = ["two words&more", "a;b,c(d)e", "made-up-7Hq2xV9pLm", "marked-1", "marked-2"];
+  const kept = ["/var/folders/x9Kq2LmP7zRt4a1b2c3d4e5f6/app.js", "-Dtest=OrderServiceTest", "orders-v2", "1000:1000"];
+  const [first, second, third] = hidden as [string, string, string];
+  const command = ["app", "--password", first, `--api-key=${second}`, "-p", third, "-u", "ann:marked-1", ...kept];
+  const secrets = secretsOf({
+    commands: [command, "docker run --user 1000:1000"],
+    environment: { APP_LOGIN: "ann:marked-2" },
+  });
+  for (const word of hidden) assert.equal(secrets.removeFrom(word), "***");
+  for (const word of kept) assert.equal(secrets.removeFrom(word), word);
+});
+
+test("the name of a table stays, although a .env file has it under another name or as a password", () => {
+  const secrets = secretsOf({ settings: settingsOf("STORE=shop-v2\nDB_PASSWORD=orders\nVENDOR=other-v2") });
+  const result = { tables: ["shop-v2-carts", "orders"], message: "shop-v2-carts, orders and other-v2" };
+  assert.deepEqual(concealed(result, secrets), { ...result, message: "shop-v2-carts, orders and ***" });
+});
+
+test("a member with the name of a term loses a secret, and keeps a term that is also a password", () => {
+  const secrets = secretsOf({ keys: ["marked-1", "failed"] });
+  const result = [{ result: "failed" }, { result: "marked-1" }, { result: '{note: "failed"}' }];
+  assert.deepEqual(concealed(result, secrets), [{ result: "failed" }, { result: "***" }, { result: '{note: "***"}' }]);
+  assert.doesNotMatch(JSON.stringify(new Pseudonyms(secrets).apply(result)), /marked/);
+});
+
+test("a file of each format loses every encoding of a secret, and nothing else", () => {
+  const secret = String.raw`"marked"<1>&\é, +'`;
+  const secrets = secretsOf({ keys: [secret, "result", "123456"], settings: settingsOf("PORT=3000\nPASSWORD=test") });
+  const forms = [secret, encodeURIComponent(secret), JSON.stringify(secret).slice(1, -1), escaped(secret)];
+  const rest = "result test 3000";
+  for (const form of forms) {
+    const json = (text: string) =>
+      `{\n "result": 1234567890123456789012, ${JSON.stringify(text)}: [${JSON.stringify(`${text} ${rest}`)}]}`;
+    const markup = (text: string) => `<a title="${escaped(text)}">${escaped(text)}</a><b>${rest}</b>`;
+    const csv = (text: string) => `123456,${csvField(`a,${text}`)},${rest}\n`;
+    const textByFile = {
+      "a.json": json,
+      "a.sarif": json,
+      "a.html": markup,
+      "a.xml": markup,
+      "a.csv": csv,
+      "a.md": String,
+    };
+    for (const [file, textOf] of Object.entries(textByFile)) {
+      assert.equal(maskedFile(file, textOf(form), secrets), textOf("***"), `${file} ${form}`);
+    }
+    assert.deepEqual(parse(maskedFile("a.yaml", stringify({ form, rest }), secrets)), { form: "***", rest });
+  }
+  const encoded = Buffer.from(`ann:${secret}`).toString("base64");
+  assert.match(maskedFile("a.json", JSON.stringify(encoded), secrets), /^"YW5uO\w?\*\*\*.{0,3}"$/);
+});
+
+test("a given secret is still masked after any number of others", () => {
+  const secrets = new Secrets();
+  const many = (from: number) => Array.from({ length: 55_000 }, (_, count) => `t${(from + count).toString(36)}-k`);
+  secrets.addSeen(many(1e6));
+  secrets.addGiven(["marked-1"]);
+  secrets.addSeen(many(2e6));
+  assert.equal(secrets.removeFrom("marked-1"), "***");
+});
+
+test("an accepted file loses the passwords that 0.8 has recorded, and its entries keep their commands", () => {
+  const entry = (key: string, command: string) => ({ key, command, call: "", summary: "" });
+  const before = [
+    entry("a", "app --password marked-1"),
+    entry("b", "app --password marked-1"),
+    entry("c", "TOKEN=marked-3 other"),
+  ];
+  const secrets = secretsOf({ commands: ["app --password marked-2"] });
+  const found = [
+    { key: "a", call: "", summary: "" },
+    { key: "d", call: "", summary: "It printed marked-2." },
+  ];
+  const text = acceptedText(before, "app --password marked-2", found, true, (change) =>
+    concealedAccepted(change, secrets),
+  );
+  assert.deepEqual(parseAccepted(text, "file"), [
+    entry("a", "app --password ***"),
+    entry("c", "TOKEN=*** other"),
+    { ...entry("d", "app --password ***"), summary: "It printed ***." },
+  ]);
+});
+
+test("an entry covers a problem whichever of them has a masked route, and covers no other route", () => {
+  const [plain, masked] = ["GET /hook/marked-1/run", "GET /hook/***/run"];
+  const covers = (entry: string, route: string) =>
+    isCovered({ key: "a", routes: [route] } as unknown as ScopedProblem, [{ key: "a", routes: [entry] }]);
+  assert.deepEqual(
+    [covers(plain, masked), covers(masked, plain), covers(masked, "GET /hook/a/b/run"), covers(masked, "GET /other")],
+    [true, true, false, false],
+  );
+});

@@ -22,6 +22,7 @@ import {
   acceptedFileDefault,
   acceptedText,
   parseAccepted,
+  type AcceptedChange,
   type AcceptedEntry,
 } from "@azimuth/problems/accepted-file.ts";
 import type { Call } from "@azimuth/problems/calls/call.ts";
@@ -63,6 +64,8 @@ export interface ExploreRequest extends ExploreOptions {
   readonly isInteractive?: boolean;
   /** A replay starts the command only once and without a time limit, as for a debugger. */
   readonly debug?: boolean;
+  /** Removes the secrets from what the file of accepted problems gets. */
+  readonly maskAccepted?: (change: AcceptedChange) => AcceptedChange;
 }
 
 /** Resolves when the clusters and all processes of the command have ended. A search that cannot run has an `error`. */
@@ -291,7 +294,13 @@ class Exploration {
       const isComplete = stopped === null && [faults, id, since, shard, copies].every((each) => each === undefined);
       this.#deps.writeFile(
         this.#acceptedPath,
-        acceptedText(this.#accepted, commandText(command), acceptableEntries(findings), isComplete),
+        acceptedText(
+          this.#accepted,
+          commandText(command),
+          acceptableEntries(findings),
+          isComplete,
+          this.#request.maskAccepted,
+        ),
       );
       findings = findings.map((finding) => ({ ...finding, isAccepted: finding.level === "difference" }));
     }

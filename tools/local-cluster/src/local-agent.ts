@@ -103,6 +103,7 @@ export function spawnAgent(directory: string, cluster: LocalCluster): AgentProce
       ...process.env,
       ...(cluster.singleProcess === true ? processEnvironment : compileCache),
       [markerVariable]: "",
+      AZIMUTH_PROJECT_FOLDER: process.env["INIT_CWD"] ?? process.cwd(),
     },
   });
   closeSync(output);

@@ -15,6 +15,12 @@ export interface AcceptedEntry {
   readonly calls?: readonly string[] | undefined;
 }
 
+export interface AcceptedChange {
+  readonly before: readonly AcceptedEntry[];
+  readonly command: string;
+  readonly found: readonly Omit<AcceptedEntry, "command">[];
+}
+
 const limits = ["routes", "calls"] as const;
 const depthMax = 20;
 
@@ -49,14 +55,17 @@ function isDeeper(value: unknown, depth: number): boolean {
 
 /**
  * Returns the file with what `command` has found. An existing entry stays as the user has edited it. With `isComplete`
- * the command tried everything, so its entries that are not in `found` are dropped.
+ * the command tried everything, so its entries that are not in `found` are dropped. `withoutSecrets` also gets the
+ * existing entries, so one that still has a password stays that of its command, and loses the password.
  */
 export function acceptedText(
-  before: readonly AcceptedEntry[],
-  command: string,
-  found: readonly Omit<AcceptedEntry, "command">[],
+  existing: readonly AcceptedEntry[],
+  typed: string,
+  entries: readonly Omit<AcceptedEntry, "command">[],
   isComplete: boolean,
+  withoutSecrets: (change: AcceptedChange) => AcceptedChange = (change) => change,
 ): string {
+  const { before, command, found } = withoutSecrets({ before: existing, command: typed, found: entries });
   const accepted = before.filter(
     (entry) => entry.command !== command || !isComplete || found.some(({ key }) => key === entry.key),
   );

@@ -41,7 +41,7 @@ export function compareReports(context: CommandContext, { paths, reports, json }
   const comparison = compareVariants({ name: "Comparison", description: paths.join(", "), variants: named });
   const results = comparedResults(comparison);
   const document = { ...comparison, answer: results.answer, answerNote: results.answerNote };
-  const page = writeComparison(target, document, comparisonHtml(comparison, results));
+  const page = writeComparison(context, target, document, comparisonHtml(comparison, results));
   const text = `${[...answerLines(results, context), ""].join("\n")}${comparisonText(comparison, context)}`;
   print(json ? jsonText(document) : `${text}Report: ${invocation.shown(page)}\n`);
 }

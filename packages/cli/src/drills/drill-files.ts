@@ -20,7 +20,7 @@ import { withComposeService } from "../compose/compose-service.ts";
 import { jsonText, type CommandContext } from "../context.ts";
 import { readTextFile } from "../read-file.ts";
 import type { ContainerOptions } from "./host-service.ts";
-import { findScript, withScripts } from "../experiments/script-files.ts";
+import { locatedIn, withScripts } from "../experiments/script-files.ts";
 
 const extension = ".yaml";
 const observedAssertions = ["errors: 0%", "outage: 5s", "findings: 0"];
@@ -172,7 +172,7 @@ function parseAt(path: string, shown: string, { edit = (text) => text, ...option
   const fromTemplate = parseTemplate(text, shown, options);
   if (fromTemplate !== undefined) return fromTemplate;
   const read = readDrillFile(text);
-  if (read.kind === "drill") return withScripts(read.drill, (file) => ({ path: findScript(dirname(path), file) }));
+  if (read.kind === "drill") return withScripts(read.drill, locatedIn(dirname(path)));
   const { line, message } = read;
   throw new CommandError(`${shown}, line ${line}: ${message}. docs/reference/drill-files.md describes the format.`);
 }

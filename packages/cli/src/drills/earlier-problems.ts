@@ -1,6 +1,7 @@
 // Reads the problems of the last `azimuth drill all` from its report, so that --recheck and --accept can name one by
 // its number, and keeps the file of accepted problems.
 import { join, resolve } from "node:path";
+import { concealedAccepted } from "@azimuth/drills/evidence/conceal.ts";
 import type { AllResult } from "@azimuth/drills/judge/all/all-result.ts";
 import type { Recheck } from "@azimuth/drills/judge/all/recheck.ts";
 import { isCovered, type ScopedProblem } from "@azimuth/drills/judge/problems/accepted-scope.ts";
@@ -17,6 +18,7 @@ import { placeText } from "@azimuth/problems/problem.ts";
 import { CommandError } from "../command-error.ts";
 import { writeAcceptedFile } from "../accepted-file.ts";
 import type { CommandContext } from "../context.ts";
+import { projectSecrets } from "../project-secrets.ts";
 import { reportsDefault } from "./report-files.ts";
 
 type EarlierRun = Pick<AllResult, "problems" | "options">;
@@ -82,7 +84,9 @@ export function accept(context: CommandContext, problems: readonly ListedProblem
       summary: title,
     })),
   );
-  const text = acceptedText(readAccepted(context, file), "drill all", entries, false);
+  const text = acceptedText(readAccepted(context, file), "drill all", entries, false, (change) =>
+    concealedAccepted(change, projectSecrets(context)),
+  );
   writeAcceptedFile(resolve(context.invocation.folder, file), text);
   for (const { number, title } of problems) {
     context.print(`${file} now accepts problem ${number}: ${visible(title)}.\n`);

@@ -6,7 +6,7 @@ import { allJson, allJunit } from "@azimuth/drills/report/all/all-reports.ts";
 import { judgeCallsHistory } from "@azimuth/drills/judge/all/all-result.ts";
 import { headingText, rowText, summaryText } from "@azimuth/drills/report/all/all-text.ts";
 import type { CallsHistory } from "@azimuth/drills/evidence/samples/calls-history.ts";
-import { secretsOf, withoutSecrets } from "@azimuth/drills/evidence/conceal.ts";
+import { concealed, withoutSecrets } from "@azimuth/drills/evidence/conceal.ts";
 import { verdictText } from "@azimuth/drills/report/report-text.ts";
 import { buildVerdict } from "@azimuth/drills/judge/build-verdict.ts";
 import type { History } from "@azimuth/drills/evidence/history.ts";
@@ -14,6 +14,7 @@ import { isCallsHistory, readHistory } from "@azimuth/drills/evidence/history-fi
 import { fileBytesMax, InputFileError } from "@azimuth/foundation/real-input-file.ts";
 import { CommandError } from "../command-error.ts";
 import { jsonText, type CommandContext } from "../context.ts";
+import { projectSecrets } from "../project-secrets.ts";
 import { findDrill } from "./drill-files.ts";
 import { gzipLines } from "./gzip-lines.ts";
 import { exitCodes, fileNameOf, historyExtension, reportsFolder, writeFiles, writeReports } from "./report-files.ts";
@@ -46,23 +47,23 @@ export async function judgeHistory(context: CommandContext, command: JudgeHistor
   const drill =
     other === undefined ? history.drill : withService({ ...history.drill, assertions, serviceAssertions, ignore }, {});
   // Earlier versions left some secrets in a history.
-  const verdict = withoutSecrets(buildVerdict({ ...history, drill }), secretsOf({ drill }));
+  const verdict = withoutSecrets(buildVerdict({ ...history, drill }), projectSecrets(context, { drill }));
   print(verdictText(verdict, context));
   if (command.reports !== undefined) {
     const path = join(reportsFolder(context, command.reports), fileNameOf(drill.name));
-    print(`Report: ${invocation.shown(writeReports(path, verdict))}\n`);
+    print(`Report: ${invocation.shown(writeReports(context, path, verdict))}\n`);
   }
   return exitCodes[verdict.outcome];
 }
 
 /** Returns the exit code. */
 function reportCalls(context: CommandContext, { reports }: JudgeHistory, history: CallsHistory): number {
-  const all = judgeCallsHistory(history);
+  const all = concealed(judgeCallsHistory(history), projectSecrets(context));
   const rows = all.scenarios.map((result) => rowText(result, context));
   context.print([headingText, ...rows, summaryText(all, context)].join("\n"));
   if (reports !== undefined) {
     const path = join(reportsFolder(context, reports), history.kind);
-    writeFiles(path, { html: allHtml(all), xml: allJunit(all), json: jsonText(allJson(all)) });
+    writeFiles(context, path, { html: allHtml(all), xml: allJunit(all), json: jsonText(allJson(all)) });
     context.print(`Report: ${context.invocation.shown(`${path}.html`)}\n`);
   }
   return exitCodes[all.outcome];

@@ -12,7 +12,6 @@ import { findBypass, Recorder, RecordingError, type Recording } from "@azimuth/d
 import { Rehearsal, type RehearsalDeps } from "@azimuth/drills/run/record/rehearsal.ts";
 import { rehearsalText } from "@azimuth/drills/run/record/rehearsal-report.ts";
 import type { Draft } from "@azimuth/drills/run/record/steps.ts";
-import { secretsOf } from "@azimuth/drills/evidence/conceal.ts";
 import { visibleLines } from "@azimuth/drills/report/report-text.ts";
 import { runToEnd } from "@azimuth/drills/run/run-commands.ts";
 import { describeError, describeStart, rejectCommand } from "@azimuth/drills/run/timed/run-drill.ts";
@@ -24,6 +23,7 @@ import type { ServiceSpec } from "@azimuth/zonal-service/spec.ts";
 import { Secrets } from "@azimuth/zonal-service/traffic/secrets.ts";
 import { CommandError } from "../command-error.ts";
 import type { CommandContext } from "../context.ts";
+import { projectSecrets } from "../project-secrets.ts";
 import { onInterrupt } from "../terminal/on-interrupt.ts";
 import { inMemory, onSomeCluster } from "./choose-cluster.ts";
 import { findServiceDrill } from "./drill-files.ts";
@@ -55,6 +55,7 @@ export async function recordDrill(context: CommandContext, given: RecordDrill): 
     throw new CommandError("`drill record` needs a service that it can start: give --service or --service-from FILE.");
   }
   const plan = { context, command, drill: { ...found, service, setup: command.setup ?? found.setup } };
+  const secrets = projectSecrets(context, { drill: plan.drill, variables: command.env });
   const output = await openOutput(context, command, service);
   const recorder = new Recorder();
   let isDone = false;
@@ -65,7 +66,7 @@ export async function recordDrill(context: CommandContext, given: RecordDrill): 
         : { requests: readHarFile(context, command.har, command.origin) };
     isDone =
       recording !== undefined &&
-      (await rehearse(plan, draftJourneys(recording.requests, recording.otherCalls), output));
+      (await rehearse(plan, draftJourneys(recording.requests, recording.otherCalls, secrets), output));
     return isDone ? exitCodes.passed : exitCodes.none;
   } catch (error) {
     throw error instanceof RecordingError ? new CommandError(visibleLines(error.message)) : error;
@@ -123,7 +124,7 @@ async function rehearse(plan: Plan, draft: Draft, output: Output): Promise<boole
   });
   if (warnings === undefined) throw new CommandError("The journeys were not rehearsed.");
   const descriptionByVariable = output.write(draft, { isRehearsed: true });
-  const secrets = secretsOf({ drill: plan.drill, environment: context.environment, variables: plan.command.env });
+  const secrets = projectSecrets(context);
   print(secrets.removeFrom(rehearsalText(draft, warnings)));
   if (descriptionByVariable === undefined) return false;
   print(`Wrote ${file}.\n\n`);

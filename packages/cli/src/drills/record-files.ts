@@ -9,13 +9,14 @@ import { harText, readHar } from "@azimuth/drills/run/record/har.ts";
 import { drillText, type DrillHead } from "@azimuth/drills/run/record/journey-text.ts";
 import type { Recorded } from "@azimuth/drills/run/record/recording.ts";
 import { describeCredential } from "@azimuth/drills/run/record/rehearsal-report.ts";
+import { sealed, unsealed } from "@azimuth/drills/run/record/sealed-recording.ts";
 import { remainingSteps, type Draft } from "@azimuth/drills/run/record/steps.ts";
 import { checkOutput, entryAt, explained, writeOutput } from "@azimuth/foundation/disk/real-own-files.ts";
 import { fileBytesMax } from "@azimuth/foundation/real-input-file.ts";
 import { startupMsDefault, type ServiceSpec } from "@azimuth/zonal-service/spec.ts";
-import { stringsIn } from "@azimuth/zonal-service/traffic/json.ts";
 import { parse as parseYaml } from "yaml";
 import type { CommandContext } from "../context.ts";
+import { projectSecrets, withoutProjectSecrets } from "../project-secrets.ts";
 import { readTextFile } from "../read-file.ts";
 import type { RunAll } from "./run-all.ts";
 import type { RunDrill } from "./run-drill.ts";
@@ -54,15 +55,11 @@ export async function openOutput(context: CommandContext, command: RecordDrill, 
     serviceFrom === undefined
       ? {}
       : (parseYaml(readTextFile(resolve(folder, serviceFrom), serviceFrom, fileBytesMax.drill)) as Fields);
-  const secrets = new CommandSecrets({ isWindows: process.platform === "win32" });
-  const copied = stringsIn(base).map(([, text]) => text);
-  const withoutSecrets = <Line>(line: Line, flag: string): Line | string =>
-    typeof line === "string" && !copied.includes(line) ? secrets.removeFrom(line, flag) : line;
-  const [run, setup] = [withoutSecrets(service.run, "--service"), withoutSecrets(command.setup, "--setup")];
+  const secrets = new CommandSecrets({ isWindows: process.platform === "win32", given: projectSecrets(context) });
   return {
     write(draft, { isRehearsed }) {
       const remark = isRehearsed ? "docs/reference/journeys.md describes the fields." : "It has not been rehearsed.";
-      const head = headOf(base, { ...command, setup }, { ...service, run }, draft.sticky.chosen > 0);
+      const head = secrets.removeFromHead(headOf(base, command, service, draft.sticky.chosen > 0));
       for (;;) {
         const journeys = draft.journeys.map(remainingSteps);
         const last = journeys.flat().at(-1);
@@ -71,7 +68,7 @@ export async function openOutput(context: CommandContext, command: RecordDrill, 
         const whole = `# \`azimuth drill record\` wrote this file. ${remark}\n${text}`;
         last.omission = isRehearsed ? excessOfYaml(whole) : undefined;
         if (last.omission !== undefined) continue;
-        writeOutput(output(), whole);
+        writeOutput(output(), withoutProjectSecrets(context, "drill.yaml", whole));
         mayOverwrite = true;
         return new Map([
           ...secrets.descriptionByVariable,
@@ -106,17 +103,18 @@ function headOf(base: Fields, command: RecordDrill, service: ServiceSpec, isStic
   };
 }
 
-export function readHarFile(
-  { invocation, print }: CommandContext,
-  file: string,
-  asked: string | undefined,
-): readonly Recorded[] {
+export function readHarFile(context: CommandContext, file: string, asked: string | undefined): readonly Recorded[] {
+  const { invocation, print, warn } = context;
   const text = readTextFile(resolve(invocation.folder, file), file, fileBytesMax.recording);
   const { origin, requests, otherOrigins } = readHar(text, { file, origin: asked });
   const others =
     otherOrigins.length === 0 ? "" : ` Other origins, such as ${otherOrigins[0]}, are ignored; --origin chooses one.`;
   print(`The requests to ${origin} in ${file} will be sent to the drill's own service.${others}\n`);
-  return requests;
+  const restored = unsealed(requests, projectSecrets(context));
+  if (!restored.isComplete) {
+    warn(`${file} was recorded with a secret that is now in no variable, command or .env file, and lacks its value.`);
+  }
+  return restored.requests;
 }
 
 /**
@@ -124,17 +122,21 @@ export function readHarFile(
  * it gets a hidden folder of its own, apart from the reports that CI publishes.
  */
 export function keepRecording(
-  { warn, invocation }: CommandContext,
+  context: CommandContext,
   { composed }: Pick<RecordDrill, "composed">,
   requests: readonly Recorded[],
 ): void {
+  const { warn, invocation } = context;
   try {
     const folder = mkdtempSync(join(composed === undefined ? tmpdir() : invocation.folder, ".azimuth-recording-"));
     const path = join(folder, "recording.har");
     writeFileSync(join(folder, ".gitignore"), "*\n");
-    writeFileSync(path, harText(requests), { mode: 0o600 });
+    writeFileSync(path, harText(sealed(requests, projectSecrets(context))), { mode: 0o600 });
     const shown = composed === undefined ? path : relative(invocation.folder, path);
-    warn(`The recording is kept, with its passwords. To use it, repeat the command with --force --har ${shown}`);
+    warn(
+      `The recording is kept, with the passwords that you typed. ` +
+        `To use it, repeat the command with --force --har ${shown}`,
+    );
   } catch (error) {
     // An exception would hide the reason why the rehearsal failed.
     warn(`The recording could not be kept: ${(error as Error).message}.`);

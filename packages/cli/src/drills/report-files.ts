@@ -18,6 +18,7 @@ import {
 } from "@azimuth/foundation/disk/real-own-files.ts";
 import { makeFolders } from "@azimuth/foundation/real-folders.ts";
 import type { CommandContext } from "../context.ts";
+import { withoutProjectSecrets, type SecretsContext } from "../project-secrets.ts";
 
 export const reportsDefault = "drill-reports";
 export const historyExtension = "history.gz";
@@ -39,14 +40,18 @@ export function fileNameOf(name: string): string {
 }
 
 /** Writes the HTML, JSON and JUnit reports, and returns the path of the first. `path` has no extension. */
-export function writeReports(path: string, verdict: DrillVerdict): string {
-  writeFiles(path, { html: reportHtml(verdict), json: indented(verdictJson(verdict)), xml: reportJunit(verdict) });
+export function writeReports(context: SecretsContext, path: string, verdict: DrillVerdict): string {
+  writeFiles(context, path, {
+    html: reportHtml(verdict),
+    json: indented(verdictJson(verdict)),
+    xml: reportJunit(verdict),
+  });
   return `${path}.html`;
 }
 
-/** `path` has no extension. */
+/** `path` has no extension. The lines have pseudonyms for their secrets, because a mask would change the verdict. */
 export function writeHistory(path: string, lines: Iterable<string>): void {
-  writeParts(`${path}.${historyExtension}`, compressed(lines));
+  writeOutput(reportAt(`${path}.${historyExtension}`), compressed(lines));
 }
 
 function* compressed(lines: Iterable<string>): Generator<Uint8Array> {
@@ -60,8 +65,8 @@ function* compressed(lines: Iterable<string>): Generator<Uint8Array> {
 }
 
 /** Writes the HTML and JSON reports, and returns the path of the first. `path` has no extension. */
-export function writeComparison(path: string, comparison: Comparison, html: string): string {
-  writeFiles(path, { html, json: indented(comparison) });
+export function writeComparison(context: SecretsContext, path: string, comparison: Comparison, html: string): string {
+  writeFiles(context, path, { html, json: indented(comparison) });
   return `${path}.html`;
 }
 
@@ -78,15 +83,22 @@ export function keepOtherReports({ warn, invocation }: CommandContext, path: str
 }
 
 /** Creates the folder of `path`, and writes a file for each extension. */
-export function writeFiles(path: string, textByExtension: Readonly<Record<string, string>>): void {
+export function writeFiles(
+  context: SecretsContext,
+  path: string,
+  textByExtension: Readonly<Record<string, string>>,
+): void {
   const files = Object.entries(textByExtension).map(([extension, text]) => [`${path}.${extension}`, text] as const);
   for (const [file] of files) checkOutput(reportAt(file));
-  for (const [file, text] of files) writeParts(file, [text]);
+  for (const [file, text] of files) writeParts(context, file, [text]);
 }
 
-/** Writes one report file. `path` has its extension. */
-export function writeParts(path: string, parts: Iterable<string | Uint8Array>): void {
-  writeOutput(reportAt(path), parts);
+/** Writes one report file without secrets. `path` has its extension, and each part has whole lines. */
+export function writeParts(context: SecretsContext, path: string, parts: Iterable<string>): void {
+  function* masked(): Generator<string> {
+    for (const part of parts) yield withoutProjectSecrets(context, path, part);
+  }
+  writeOutput(reportAt(path), masked());
 }
 
 /**

@@ -26,9 +26,10 @@ import { visibleLines } from "@azimuth/drills/report/report-text.ts";
 import { startDrill, type RunningDrill } from "@azimuth/drills/run/timed/run-drill.ts";
 import { randomSeeds } from "@azimuth/drills/run/timed/run-steps.ts";
 import { placeText } from "@azimuth/problems/problem.ts";
-import { Secrets } from "@azimuth/zonal-service/traffic/secrets.ts";
+import { secretsInOutput } from "@azimuth/zonal-service/traffic/find-secrets.ts";
 import { CommandError } from "../command-error.ts";
 import type { CommandContext } from "../context.ts";
+import { projectSecrets } from "../project-secrets.ts";
 import { pathInRepository } from "../real-repository.ts";
 import { quoteWord } from "../shell.ts";
 import { onInterrupt } from "../terminal/on-interrupt.ts";
@@ -116,14 +117,14 @@ async function runAndReport(context: CommandContext, { deps, console }: OpenedCl
   if (command.only.length === 0) removeEarlierRuns(path);
   const [seed, began] = [command.seed ?? deps.random.integer(randomSeeds), deps.clock.wallNow()];
   const done: ScenarioResult[] = [];
-  let [current, secrets, isInterrupted] = [undefined as RunningDrill | CallsRun | undefined, new Secrets(), false];
+  let [current, isInterrupted] = [undefined as RunningDrill | CallsRun | undefined, false];
   const resultOf = (isComplete: boolean): AllResult => ({
     version: 1,
     outcome: outcomeOfAll(done, isComplete),
     seed,
     began,
     ended: deps.clock.wallNow(),
-    ...describeRun(context, plan, { done, secrets }),
+    ...describeRun(context, plan, done),
     scenarios: [...done],
   });
   const saveHistory = (name: string, running: typeof current): void => {
@@ -131,7 +132,7 @@ async function runAndReport(context: CommandContext, { deps, console }: OpenedCl
     if (!isInterrupted) writeHistory(join(path, name), running?.historyLines?.() ?? []);
   };
   const save = (name: string, verdict: DrillVerdict, running: RunningDrill | undefined): void => {
-    writeReports(join(path, name), verdict);
+    writeReports(context, join(path, name), verdict);
     saveHistory(name, running);
   };
   const publisher = new ScenarioPublisher(deps, console, chosen, drill);
@@ -192,8 +193,7 @@ async function runAndReport(context: CommandContext, { deps, console }: OpenedCl
           return current.result;
         },
         onRepeat: (attempt, position, running) => save(attemptFileOf(attempt, position), attempt.verdict, running),
-        onResult(result, running, kept) {
-          ({ secrets } = kept);
+        onResult(result, running) {
           done.push(result);
           print(`${erase}${rowText(result, context)}\n`);
           publisher.update(resultOf(false));
@@ -217,9 +217,11 @@ async function runAndReport(context: CommandContext, { deps, console }: OpenedCl
 function describeRun(
   context: CommandContext,
   { command: { options }, drill }: Plan,
-  { done, secrets }: { done: readonly ScenarioResult[]; secrets: Secrets },
+  done: readonly ScenarioResult[],
 ): Pick<AllResult, "command" | "options" | "service" | "problems"> {
-  const line = lineOf(context, options);
+  const [line, secrets] = [lineOf(context, options), projectSecrets(context)];
+  // A header is otherwise known only once it has been sent.
+  secrets.addSeen(secretsInOutput(line));
   const command = lineOf(context, concealedOptions(options, secrets));
   const isStored = command === line;
   const start = isStored ? shortLineOf(context, options) : command;
@@ -243,7 +245,7 @@ function report(context: CommandContext, plan: Plan, result: AllResult): AllResu
   const html = allHtml(all);
   const file = command.serviceFrom && relative(folder, resolve(folder, command.serviceFrom)).replaceAll("\\", "/");
   print(rechecked === undefined ? summaryText(all, context, { hasReport: true }) : recheckText(rechecked, context));
-  writeFiles(path, {
+  writeFiles(context, path, {
     html,
     xml: allJunit(all),
     json: `${JSON.stringify(allJson(all, basename(path)), undefined, 2)}\n`,

@@ -106,7 +106,7 @@ export async function runComparison(
   };
   const measured = realResults(experiment, finished);
   keepOtherReports(context, path, "real");
-  writeFiles(path, { csv: runsCsv(measured) });
+  writeFiles(context, path, { csv: runsCsv(measured) });
   const isListed = drill.measures !== undefined;
   const results = isListed ? measured : comparedResults(comparison, experiment);
   report(context, path, { comparison, results, isListed });
@@ -125,10 +125,10 @@ function report(
   const table = isListed ? ["", measuresTable(results, context), "", spreadLegend(results), ...results.notes] : [];
   if (results.runs.length > 0) context.print([...answerLines(results, context), ...table, ""].join("\n"));
   context.print(comparisonText(comparison, context));
-  writeFiles(path, { xml: comparisonJunit(comparison) });
+  writeFiles(context, path, { xml: comparisonJunit(comparison) });
   const { answer, answerNote, variables, points } = results;
   const document = { ...comparison, ...(results.runs.length > 0 && { answer, answerNote, variables, points }) };
-  const page = writeComparison(path, document, comparisonHtml(comparison, results));
+  const page = writeComparison(context, path, document, comparisonHtml(comparison, results));
   context.print(`Report: ${context.invocation.shown(page)}\n`);
 }
 

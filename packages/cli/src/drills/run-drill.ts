@@ -1,7 +1,7 @@
 // Runs `azimuth drill run` and `drill observe`: prints the progress and the verdict of a drill (a chaos experiment that
 // passes or fails), and writes its reports. Ctrl-C ends the drill and heals (ends) its faults.
 import { join } from "node:path";
-import { concealed, secretsOf } from "@azimuth/drills/evidence/conceal.ts";
+import { concealed } from "@azimuth/drills/evidence/conceal.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import { createRealRandom } from "@azimuth/foundation/real-random.ts";
 import { makeLogin } from "@azimuth/foundation/tls/real-login.ts";
@@ -57,6 +57,7 @@ import type { CommandContext, Environment } from "../context.ts";
 import { checkProgram, explainOutcome, withGuard } from "../launcher/guarded-program.ts";
 import { consoleOf, withConsoleLogin } from "../where.ts";
 import { ScriptProcess } from "../experiments/script-process.ts";
+import { projectSecrets } from "../project-secrets.ts";
 
 export interface RunDrill
   extends
@@ -140,7 +141,7 @@ export async function runOnce(
   command: Omit<RunDrill, "file">,
   given: Partial<Plan> = {},
 ): Promise<number> {
-  const secrets = secretsOf({ drill, environment: outer.environment, variables: command.env });
+  const secrets = projectSecrets(outer, { drill, variables: command.env });
   const context = { ...outer, warn: (message: string) => outer.warn(secrets.removeFrom(message)) };
   if (drill.service?.compose !== undefined && (command.env ?? []).length > 0) {
     throw new CommandError(
@@ -162,6 +163,10 @@ export async function runOnce(
     reserveReports(join(reportsFolder(context, command.reports), fileNameOf(secrets.removeFrom(drill.name))));
   }
   const { deps, console } = await openDeps(context, command);
+  projectSecrets(outer, {
+    keys: [deps.service.credentials.secretAccessKey],
+    environment: { CONSOLE_URL: console.url, CONSOLE_LOGIN: console.login },
+  });
   const name = given.replacement ? "a drill of a service" : `the drill "${secrets.removeFrom(drill.name)}"`;
   const claim = await Claim.take(deps, `${name} in ${console.drillId === undefined ? "a terminal" : "the console"}`);
   if (typeof claim === "string") throw new CommandError(visibleLines(claim));
@@ -285,8 +290,8 @@ async function runAndReport(context: CommandContext, { deps, console }: OpenedCl
     print(verdictText(verdict, context));
     const path = join(reportsFolder(context, plan.reports), fileNameOf(verdict.drill.name));
     keepOtherReports(context, path, "real");
-    print(`Report: ${invocation.shown(writeReports(path, verdict))}\n`);
-    if (csv) writeFiles(path, { "requests.csv": csv });
+    print(`Report: ${invocation.shown(writeReports(context, path, verdict))}\n`);
+    if (csv) writeFiles(context, path, { "requests.csv": csv });
     writeHistory(path, historyLines?.() ?? []);
   } else {
     plan.report(verdict);

@@ -92,12 +92,12 @@ export async function findLimit(context: CommandContext, given: FindLimit): Prom
       );
       if (verdict === undefined) return false;
       if (runs.length === 0) removeEarlierRuns(path);
-      writeReports(join(path, `run-${runs.length + 1}`), verdict);
+      writeReports(context, join(path, `run-${runs.length + 1}`), verdict);
       runs.push(limitRunOf(value, verdict, `${report}.html`));
     }
   });
   const limit = concludeLimit({ name: drill.name, varied, seed, runs }, isComplete);
-  writeFiles(path, { html: limitHtml(limit), json: `${JSON.stringify(limit, undefined, 2)}\n` });
+  writeFiles(context, path, { html: limitHtml(limit), json: `${JSON.stringify(limit, undefined, 2)}\n` });
   context.print(`${limitText(limit, context)}Report: ${context.invocation.shown(`${path}.html`)}\n`);
   return exitCodes[limit.outcome];
 }

@@ -4,7 +4,6 @@
 // another. Ctrl-C ends the current run, and with it the series.
 import type { Drill } from "@azimuth/drills/spec/drill.ts";
 import type { DrillVerdict } from "@azimuth/drills/judge/drill-verdict.ts";
-import { secretsOf } from "@azimuth/drills/evidence/conceal.ts";
 import { startOptionsOf } from "@azimuth/experiments/plan/real-cluster.ts";
 import { seedMax } from "@azimuth/faults/catalog.ts";
 import { commandText } from "@azimuth/harness/programs/program.ts";
@@ -13,6 +12,7 @@ import { maskOutput } from "@azimuth/zonal-service/traffic/find-secrets.ts";
 import { CommandError } from "../command-error.ts";
 import type { CommandContext } from "../context.ts";
 import { checkProgram } from "../launcher/guarded-program.ts";
+import { projectSecrets } from "../project-secrets.ts";
 import { onInterrupt } from "../terminal/on-interrupt.ts";
 import { PreparedClusters } from "./prepared-clusters.ts";
 import { programsOf, runOnce, type RunDrill } from "./run-drill.ts";
@@ -43,7 +43,8 @@ export async function runSeries<Result>(
   const context = withoutRepeatedWarnings(given);
   const { print } = context;
   const setup = drills[0]?.setup;
-  const secrets = secretsOf({ environment: context.environment, variables: command.env, commands: [setup] });
+  const secrets = projectSecrets(context, { variables: command.env, commands: [setup] });
+  for (const drill of drills) projectSecrets(context, { drill });
   for (const program of drills.flatMap(programsOf)) checkProgram(context, program, command.allowAws);
   const isComposed = drills.some(({ service }) => service?.compose !== undefined);
   if (setup !== undefined && drills.some(({ cluster }) => cluster !== undefined)) {

@@ -45,7 +45,7 @@ export function runSweep(context: CommandContext, command: RunDrill, sweep: Real
     .toSorted((one, other) => (other.regions?.length ?? 0) - (one.regions?.length ?? 0));
   const files: Record<string, string> = {};
   const own = { ...command, onRequests: (csv: string) => void (files["requests.csv"] = csv) };
-  return runSeries(context, own, { drills, options: withMostRegions }, (run) => runAll(run, sweep, files));
+  return runSeries(context, own, { drills, options: withMostRegions }, (run) => runAll(context, run, sweep, files));
 }
 
 function planText(planned: readonly PlannedRun[], points: readonly SweepPoint[]): string {
@@ -63,7 +63,12 @@ function planText(planned: readonly PlannedRun[], points: readonly SweepPoint[])
 }
 
 /** `files` has the further files of the latest run, by their extensions. */
-async function runAll(run: RunNext, sweep: RealSweep, files: Record<string, string>): Promise<string | undefined> {
+async function runAll(
+  context: CommandContext,
+  run: RunNext,
+  sweep: RealSweep,
+  files: Record<string, string>,
+): Promise<string | undefined> {
   const { points, reports } = sweep;
   const planned = planRuns(sweep);
   for (const [position, { point, repeat, seed }] of planned.entries()) {
@@ -72,8 +77,8 @@ async function runAll(run: RunNext, sweep: RealSweep, files: Record<string, stri
     const result = await run(label, { measures: [], ...drill, seed }, resultText);
     if (result === undefined) return "The comparison was stopped early.";
     if (position === 0) for (const each of points) removeEarlierRuns(join(reports, each.folder));
-    writeReports(join(reports, folder, `run-${repeat}`), result);
-    writeFiles(join(reports, folder, `run-${repeat}`), files);
+    writeReports(context, join(reports, folder, `run-${repeat}`), result);
+    writeFiles(context, join(reports, folder, `run-${repeat}`), files);
     sweep.onRun({ point, repeat, seed, ...runResultOf(result), report: `${folder}/run-${repeat}.html` }, result);
     // An application that cannot start, or a target that does not exist, would fail in the same way again.
     const wasChecked = result.assertions.length > 0;

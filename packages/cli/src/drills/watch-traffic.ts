@@ -1,7 +1,9 @@
 // Records the traffic of a test's application and checks it when the test is done. This is the part of
 // `cluster.verdict()` that runs in the child process that owns the cluster (keep-cluster.ts). It uses the same
 // observation as the control API, so the same traffic gets the same verdict in all test helpers.
+import { join } from "node:path";
 import { readExpectations } from "@azimuth/console/control/drill-document.ts";
+import { withoutSecrets } from "@azimuth/drills/evidence/conceal.ts";
 import { parseIgnoreRule } from "@azimuth/drills/spec/ignore-rules.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import { createRealRandom } from "@azimuth/foundation/real-random.ts";
@@ -19,6 +21,8 @@ import type { FetchJson, HttpReply } from "@azimuth/operator/http.ts";
 import type { FaultsReply } from "@azimuth/operator/send-fault.ts";
 import { canonicalPlace, processesIn } from "@azimuth/operator/regions/fault-targets.ts";
 import type { StartedCluster } from "@azimuth/local-cluster/local-cluster.ts";
+import type { Secrets } from "@azimuth/zonal-service/traffic/secrets.ts";
+import { projectSecrets } from "../project-secrets.ts";
 import type { Finding, Verdict, VerdictOptions } from "../start-cluster.ts";
 
 export interface WatchedTraffic {
@@ -72,7 +76,9 @@ export async function watchTraffic(
     async verdict() {
       const verdict = await observation.verdict(expectations, async () => service);
       if (typeof verdict === "string") throw new Error(verdict);
-      return summaryOf(verdict);
+      const invocation = { folder: process.cwd(), defaultData: join(process.cwd(), "data") };
+      const keys = [credentials.secretAccessKey];
+      return summaryOf(verdict, projectSecrets({ invocation, environment: process.env }, { keys }));
     },
   };
 }
@@ -85,7 +91,9 @@ function checkOptions({ seed, ignore = [] }: VerdictOptions): void {
   if (invalid !== undefined) throw new Error(`In "ignore", ${invalid}.`);
 }
 
-function summaryOf(verdict: DrillVerdict): Verdict {
+/** A test compares the values, and saves or prints the text and the page. */
+function summaryOf(verdict: DrillVerdict, secrets: Secrets): Verdict {
+  const shown = withoutSecrets(verdict, secrets);
   const { outcome, why, seed, stats, faults, findings, warnings, guarantees, regions } = verdict;
   const { retries, timedOut, stillWaiting } = verdict.resilience;
   const waitsMs = [timedOut, stillWaiting].flatMap((waits) => waits?.longestMs ?? []);
@@ -109,7 +117,7 @@ function summaryOf(verdict: DrillVerdict): Verdict {
     ...(regions && { regions }),
     mistakes: findings.map(finding),
     promises: guarantees.map(legacyGuarantee),
-    text: verdictText(verdict, { colour: false }).trim(),
-    page: reportHtml(verdict),
+    text: verdictText(shown, { colour: false }).trim(),
+    page: reportHtml(shown),
   };
 }

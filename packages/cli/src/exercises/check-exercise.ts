@@ -2,6 +2,7 @@
 // it, and writes the JUnit report.
 import { spawnSync } from "node:child_process";
 import { basename, join } from "node:path";
+import { concealed } from "@azimuth/drills/evidence/conceal.ts";
 import { gradeJunit, gradeText, resultText } from "@azimuth/explore/exercises/grade-report.ts";
 import { grade } from "@azimuth/explore/exercises/grade.ts";
 import { checkOutput, writeOutput } from "@azimuth/foundation/disk/real-own-files.ts";
@@ -12,6 +13,7 @@ import { CommandError } from "../command-error.ts";
 import type { CommandContext } from "../context.ts";
 import { realExploreDeps } from "../explore/real-explore-deps.ts";
 import { checkProgram } from "../launcher/guarded-program.ts";
+import { projectSecrets, withoutProjectSecrets } from "../project-secrets.ts";
 import { onInterrupt } from "../terminal/on-interrupt.ts";
 import { extensions, findStudentFolder } from "./exercise-files.ts";
 import { reportOutput } from "./report-output.ts";
@@ -41,19 +43,20 @@ export async function checkExercise(context: CommandContext, check: CheckExercis
   checkProgram(context, program.command, false);
   const report = reportOutput(invocation, check.junit ?? join("exercise-reports", `${name}.xml`), "--junit");
   checkOutput(report);
-  print(`Checking ${name}: ${commandText(program.command)}\n`);
+  const secrets = projectSecrets(context, { commands: [program.command] });
+  print(`Checking ${name}: ${secrets.removeFrom(commandText(program.command))}\n`);
   const [real, stopping] = [realExploreDeps(environment), new Ending()];
   const removeHandlers = onInterrupt(() => stopping.end());
   const result = await grade(realGradeDeps(real, stopping), {
     name,
     program,
     keepsGoing: check.keepsGoing,
-    onResult: (each) => print(resultText(each, colour)),
+    onResult: (each) => print(resultText(concealed(each, secrets), colour)),
   }).finally(removeHandlers);
   for (const each of result.results) if (each.kind === "skipped") print(resultText(each, colour));
   if (result.error !== undefined) warn(result.error);
   print(gradeText(result));
-  writeOutput(report, gradeJunit(result));
+  writeOutput(report, withoutProjectSecrets(context, "grade.xml", gradeJunit(concealed(result, secrets))));
   print(`Report: ${report.shown}\n`);
   return exitCodes[result.outcome];
 }

@@ -11,6 +11,7 @@ import type { ChallengeReview, GradedFile, GradeRequest, ReviewRequest } from "@
 import { programArguments } from "@azimuth/local-cluster/installation.ts";
 import { CommandError } from "../command-error.ts";
 import type { CommandContext } from "../context.ts";
+import { withoutProjectSecrets } from "../project-secrets.ts";
 import { gradesCsv, handInJunit, handInText, summaryText } from "./hand-in-reports.ts";
 import { reportOutput } from "./report-output.ts";
 
@@ -46,10 +47,10 @@ export async function checkHandIns(context: CommandContext, check: CheckHandIns)
   if (graded.every(({ grade }) => grade.kind === "skipped")) {
     throw new CommandError(`${invocation.shown(path)} has no hand-in files.`);
   }
-  writeOutput(junit, handInJunit(graded, now() - began));
+  writeOutput(junit, withoutProjectSecrets(context, "grades.xml", handInJunit(graded, now() - began)));
   print(`Report: ${junit.shown}\n`);
   if (check.csv !== undefined || !graded.every(isAlone)) {
-    writeOutput(csv, gradesCsv(graded));
+    writeOutput(csv, withoutProjectSecrets(context, "grades.csv", gradesCsv(graded)));
     print(`Grades: ${csv.shown}\n`);
   }
   if (graded.some(({ grade }) => grade.kind === "unreadable")) return 2;

@@ -15,6 +15,7 @@ import { builtInFolder, scriptsOf } from "./script-files.ts";
 
 export interface ExperimentFile {
   readonly text: string;
+  readonly path: string;
   /** The folder to which the paths in the file are relative. */
   readonly folder: string;
   readonly spec: ExperimentSpec;
@@ -80,5 +81,5 @@ function readAt(path: string, shown: string): ExperimentFile {
   const text = withLineFeeds(readTextFile(path, shown, fileBytesMax.drill));
   const read = readExperimentFile(text);
   if (read.kind === "error") throw new CommandError(`${shown}, line ${read.line}: ${visible(read.message)}.`);
-  return { text, folder: dirname(path), spec: read };
+  return { text, path, folder: dirname(path), spec: read };
 }

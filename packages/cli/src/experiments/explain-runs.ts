@@ -9,6 +9,8 @@ import { firstWritable } from "@azimuth/foundation/disk/real-own-files.ts";
 import { visible } from "@azimuth/harness/data/item.ts";
 import type { CommandContext } from "../context.ts";
 import { writeParts } from "../drills/report-files.ts";
+import { projectSecrets } from "../project-secrets.ts";
+import { withReferences } from "./secret-params.ts";
 import { performOne, type PoolOptions } from "./worker-pool.ts";
 
 export interface ExplainOptions extends Pick<PoolOptions, "ending" | "isBackground"> {
@@ -16,38 +18,35 @@ export interface ExplainOptions extends Pick<PoolOptions, "ending" | "isBackgrou
   readonly file: string;
   readonly tables: readonly string[];
   readonly source: string;
+  readonly sourcePath: string;
   /** The path of the reports, without an extension. */
   readonly path: string;
 }
 
 /** The console, for which the workers run in the background, keeps no files, so its commands name none. */
-export function explainDeps(
-  { invocation, print }: CommandContext,
-  { experiment }: Simulation,
-  options: ExplainOptions,
-): ExplainDeps {
-  const { file, source, path, isBackground: isConsole, ending } = options;
+export function explainDeps(context: CommandContext, { experiment }: Simulation, options: ExplainOptions): ExplainDeps {
+  const { invocation, print } = context;
+  const { file, source, sourcePath, path, isBackground: isConsole, ending } = options;
   const shown = (own: string): string => invocation.shown(resolve(invocation.folder, own));
   const tables = options.tables.map((own) => ` --tables ${shown(own)}`).join("");
   const lineOf = (own: string, flags = ""): string =>
     isConsole
       ? `azimuth simulate FILE${flags}`
       : invocation.line(`simulate ${shown(own)}${flags}${tables}`, invocation.defaultData);
+  const fromReports = (own: string): string => relative(dirname(path), own).replaceAll(sep, "/");
   return {
-    source,
+    source: isConsole ? source : withReferences(source, fromReports(sourcePath), projectSecrets(context)),
     async perform(point, seed, { recordsCalls }) {
       const result = ending.isOver ? "" : await performOne({ point, seed, recordsCalls }, options);
       if (ending.isOver) return "stop";
       return typeof result === "string" ? "bug" : (result as RunResult);
     },
     scriptPathOf: ({ load }: Point) =>
-      isConsole || load?.script?.path === undefined
-        ? load?.script?.file
-        : relative(dirname(path), load.script.path).replaceAll(sep, "/"),
+      isConsole || load?.script?.path === undefined ? load?.script?.file : fromReports(load.script.path),
     save(point, text) {
       // The user may have edited an earlier failure file, or kept it as a regression test.
       const output = firstWritable(`${path}.failure${experiment.points.length === 1 ? "" : `-${point + 1}`}`, "yaml");
-      if (!isConsole) writeParts(output.path, [text]);
+      if (!isConsole) writeParts(context, output.path, [text]);
       return lineOf(output.path);
     },
     commandOf: (seed) => lineOf(file, ` --seed ${seed} --repeat 1`),

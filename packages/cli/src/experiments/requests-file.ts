@@ -7,6 +7,7 @@ import { csvOf } from "@azimuth/experiments/report/results-csv.ts";
 import type { AnyResults } from "@azimuth/experiments/report/results.ts";
 import { requestColumns } from "@azimuth/runs/record/requests-csv.ts";
 import type { PlannedRun } from "@azimuth/runs/sweep/plan-runs.ts";
+import type { CommandContext } from "../context.ts";
 import { writeParts } from "../drills/report-files.ts";
 
 export class RequestsFile {
@@ -19,8 +20,8 @@ export class RequestsFile {
   readonly partOf = ({ point, repeat }: PlannedRun): string => join(this.#folder, `${point}-${repeat}`);
 
   /** `path` has no extension. */
-  write(path: string, results: AnyResults): void {
-    writeParts(`${path}.requests.csv`, this.#parts(results));
+  write(context: CommandContext, path: string, results: AnyResults): void {
+    writeParts(context, `${path}.requests.csv`, this.#parts(results));
   }
 
   *#parts(results: AnyResults): Generator<string> {

@@ -1,6 +1,7 @@
 // Runs `azimuth simulate`: plans the experiment, shows the progress of its runs, prints the table of results and writes
 // the reports. After Ctrl-C it reports the finished runs.
 import { join, resolve } from "node:path";
+import { concealed } from "@azimuth/drills/evidence/conceal.ts";
 import { isSearch } from "@azimuth/experiments/plan/experiment.ts";
 import { planCheck } from "@azimuth/experiments/plan/plan-check.ts";
 import { runsCsv } from "@azimuth/experiments/report/results-csv.ts";
@@ -14,6 +15,7 @@ import { valueText } from "@azimuth/runs/measures/units.ts";
 import type { ExperimentSpec } from "@azimuth/experiments/plan/experiment-file.ts";
 import { readTableFiles } from "@azimuth/harness/tables/real-table-files.ts";
 import { TemplateError } from "@azimuth/harness/templates/template-error.ts";
+import type { Secrets } from "@azimuth/zonal-service/traffic/secrets.ts";
 import { CommandError } from "../command-error.ts";
 import { jsonText, type CommandContext } from "../context.ts";
 import {
@@ -24,6 +26,7 @@ import {
   reserveReports,
   writeFiles,
 } from "../drills/report-files.ts";
+import { projectSecrets, withoutProjectSecrets } from "../project-secrets.ts";
 import { onInterrupt } from "../terminal/on-interrupt.ts";
 import { textTable } from "../text-table.ts";
 import { connectToConsole, type ConsoleParent } from "./console-parent.ts";
@@ -33,7 +36,7 @@ import { inputFilesIn } from "./input-files.ts";
 import { resultsText } from "./results-text.ts";
 import { defaultJobs, performRuns, type PoolOptions } from "./worker-pool.ts";
 import { RequestsFile } from "./requests-file.ts";
-import { findScript, findShippedScript, scriptsOf, withScripts } from "./script-files.ts";
+import { findShippedScript, locatedIn, scriptsOf, withScripts, type LocateScript } from "./script-files.ts";
 
 export interface RunExperiment {
   /** A path, or the name of a built-in experiment. Without it, those are listed. */
@@ -72,9 +75,11 @@ export async function runExperiment(context: CommandContext, command: RunExperim
     return 0;
   }
   const parent = connectToConsole();
-  const { text, folder, spec: written } = readExperiment(invocation.folder, file);
-  const locate = parent === undefined ? (script: string) => findScript(folder, script) : findShippedScript;
+  const { text, path: sourcePath, folder, spec: written } = readExperiment(invocation.folder, file);
+  const locate: LocateScript =
+    parent === undefined ? locatedIn(folder) : (script) => ({ path: findShippedScript(script) });
   const spec = await withScriptFiles(context, written, command, locate);
+  const secrets = projectSecrets(context, spec.kind === "cluster" ? { drill: spec.file } : {});
   // A visitor of the console must not read the files of its machine, or run a table script there.
   const inputs = parent === undefined ? inputFilesIn(folder) : undefined;
   const simulation = await planSimulation(spec, command, inputs).catch((error: unknown) => refuse(file, error));
@@ -86,23 +91,47 @@ export async function runExperiment(context: CommandContext, command: RunExperim
   const requests = command.requests ? new RequestsFile() : undefined;
   const [runs, explanations] = await untilInterrupted(parent, async (ending) => {
     const finished = await measure(progress, simulation, { wantedJobs: command.jobs, parent, requests, ending });
-    const options = { file, tables: command.tables ?? [], source: text, path, ending, isBackground: !!parent };
+    const options = {
+      file,
+      tables: command.tables ?? [],
+      source: text,
+      sourcePath,
+      path,
+      ending,
+      isBackground: !!parent,
+    };
     return [finished, await simulation.explain(finished, explainDeps(progress, simulation, options))] as const;
   });
   const isComplete = runs.length === experiment.points.length * experiment.repeat;
   const sweep = { ...experiment, repeat: command.repeat ?? 1, file, path, requests: command.requests };
   const real =
     check && isComplete ? await (await import("./run-check.ts")).runCheck(progress, check, sweep) : undefined;
-  const { results, lead, textByExtension } = simulation.report(runs, text, { real, explanations });
+  const shown = concealed({ source: text, explanations }, secrets);
+  const { results, lead, textByExtension } = simulation.report(
+    runs.map((run) => concealedRun(run, secrets)),
+    shown.source,
+    { real, explanations: shown.explanations },
+  );
   keepOtherReports(context, path, "simulated");
-  writeFiles(path, textByExtension);
+  writeFiles(context, path, textByExtension);
   if (real === undefined) removeGenerated(`${path}.check.csv`);
-  else writeFiles(path, { "check.csv": runsCsv({ ...results, runs: real.runs }) });
+  else writeFiles(context, path, { "check.csv": runsCsv({ ...results, runs: real.runs }) });
   if (requests === undefined) removeGenerated(`${path}.requests.csv`);
-  else requests.write(path, results);
+  else requests.write(context, path, results);
   const files = `Report: ${invocation.shown(`${path}.html`)}, with .csv, .series.csv and .json beside it\n`;
-  print(json ? textByExtension.json : `${resultsText(results, lead, context)}${files}`);
+  print(
+    json
+      ? withoutProjectSecrets(context, "results.json", textByExtension.json)
+      : `${resultsText(results, lead, context)}${files}`,
+  );
   return exitCodes[results.outcome];
+}
+
+/** Only these parts of a run quote a script. */
+function concealedRun(run: AnyRun, secrets: Secrets): AnyRun {
+  const { problems, notes, groups } = run;
+  const quoted = { problems, notes, ...(groups && { groups }), ...("failure" in run && { failure: run.failure }) };
+  return { ...run, ...concealed(quoted, secrets) };
 }
 
 /** Gives each script its path, and the tables of `--tables`. */
@@ -110,7 +139,7 @@ async function withScriptFiles(
   { invocation, warn }: CommandContext,
   spec: ExperimentSpec,
   command: RunExperiment,
-  locate: (file: string) => string,
+  locate: LocateScript,
 ): Promise<ExperimentSpec> {
   if (spec.kind === "capacity" && command.requests) throw new CommandError("The capacity model has no --requests.");
   if (spec.kind === "capacity" || scriptsOf(spec.file).length === 0) {
@@ -123,7 +152,7 @@ async function withScriptFiles(
     (await readTableFiles(paths, { notify: warn }).catch((error: unknown) => {
       throw error instanceof TemplateError ? new CommandError(error.message) : error;
     }));
-  return { ...spec, file: withScripts(spec.file, (file) => ({ path: locate(file), tables })) };
+  return { ...spec, file: withScripts(spec.file, (file, script) => ({ ...locate(file, script), tables })) };
 }
 
 /** The work gets an ending that Ctrl-C and the console's button end. */

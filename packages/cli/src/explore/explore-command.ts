@@ -3,7 +3,7 @@
 // search, and the findings so far are still reported.
 import { existsSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { concealed, secretsOf } from "@azimuth/drills/evidence/conceal.ts";
+import { concealed, concealedAccepted } from "@azimuth/drills/evidence/conceal.ts";
 import type { ExploreOptions, ExploreProgress, ExploreReport } from "@azimuth/explore/explore-types.ts";
 import { explore } from "@azimuth/explore/explore.ts";
 import { exploreHtml } from "@azimuth/explore/report/explore-html.ts";
@@ -14,8 +14,10 @@ import { progressText } from "@azimuth/explore/report/progress-text.ts";
 import { checkOutput, OutputError, writeOutput, type Output } from "@azimuth/foundation/disk/real-own-files.ts";
 import { refusalText } from "@azimuth/harness/guard/diagnosis.ts";
 import { acceptedFileDefault } from "@azimuth/problems/accepted-file.ts";
+import type { Secrets } from "@azimuth/zonal-service/traffic/secrets.ts";
 import type { CommandContext } from "../context.ts";
 import type { Invocation } from "../invocation.ts";
+import { projectSecrets, withoutProjectSecrets, type SecretsContext } from "../project-secrets.ts";
 import { pathInRepository } from "../real-repository.ts";
 import { quoteWord } from "../shell.ts";
 import { onInterrupt } from "../terminal/on-interrupt.ts";
@@ -45,8 +47,7 @@ const progressEveryMs = 15_000;
 export async function runExploreCommand(context: CommandContext, command: ExploreCommand): Promise<number> {
   const { invocation, environment, print, warn, colour } = context;
   const { options } = command;
-  const { variables, setup, check, service } = options;
-  const secrets = secretsOf({ environment, variables, commands: [options.command, setup, check, service] });
+  const secrets = searchSecrets(context, options);
   const textOptions: TextOptions = {
     colour,
     replayCommand: (id) => secrets.removeFrom(replayCommand(invocation, options, id, command.typed)),
@@ -69,6 +70,7 @@ export async function runExploreCommand(context: CommandContext, command: Explor
     env: environment,
     signal: interrupt.signal,
     isInteractive: true,
+    maskAccepted: (change) => concealedAccepted(change, secrets),
     onProgress(state) {
       if (state.estimate !== undefined) {
         progress.clear();
@@ -99,7 +101,11 @@ export async function runExploreCommand(context: CommandContext, command: Explor
   try {
     const isFile = (path: string): boolean =>
       existsSync(resolve(invocation.folder, path)) && statSync(resolve(invocation.folder, path)).isFile();
-    const files = reportFiles(command, report, { ...textOptions, folder: pathInRepository(invocation.folder), isFile });
+    const files = reportFiles(context, command, report, {
+      ...textOptions,
+      folder: pathInRepository(invocation.folder),
+      isFile,
+    });
     for (const [file, text] of files) writeOutput(outputOf(file), text);
     if (files.length > 0) print(`Reports: ${files.map(([file]) => file).join(", ")}\n`);
   } catch (error) {
@@ -123,14 +129,22 @@ function reportPaths({ options, reports, files }: ExploreCommand, hasRun: boolea
   };
 }
 
-function reportFiles(command: ExploreCommand, report: ExploreReport, text: SarifOptions) {
+function reportFiles(context: CommandContext, command: ExploreCommand, report: ExploreReport, text: SarifOptions) {
   const paths = reportPaths(command, report.runs > 0);
   return [
-    [paths.html, exploreHtml(report, text)],
-    [paths.json, `${JSON.stringify(report, undefined, 2)}\n`],
-    [paths.junit, exploreJunit(report, text)],
-    [paths.sarif, exploreSarif(report, text)],
+    [paths.html, withoutProjectSecrets(context, "explore.html", exploreHtml(report, text))],
+    [paths.json, withoutProjectSecrets(context, "explore.json", `${JSON.stringify(report, undefined, 2)}\n`)],
+    [paths.junit, withoutProjectSecrets(context, "explore.xml", exploreJunit(report, text))],
+    [paths.sarif, withoutProjectSecrets(context, "explore.sarif", exploreSarif(report, text))],
   ].filter((entry): entry is [string, string] => entry[0] !== undefined);
+}
+
+export function searchSecrets(context: SecretsContext, options: ExploreOptions): Secrets {
+  const { command, setup, check, service, ready, variables = [], parameters = {} } = options;
+  return projectSecrets(context, {
+    variables: [...variables, ...Object.entries(parameters).map((entry) => entry.join("="))],
+    commands: [command, setup, check, service, ready],
+  });
 }
 
 export function replayCommand(

@@ -3,7 +3,7 @@
 // the application's data and output, because the same word may also name a table, an attribute or a failure.
 import { isObject, parseJson } from "@azimuth/zonal-service/traffic/json.ts";
 import { segment, type Secrets } from "@azimuth/zonal-service/traffic/secrets.ts";
-import { terms } from "./conceal.ts";
+import { isTerm } from "./conceal.ts";
 import { jsonWithInfinity } from "./json-infinity.ts";
 
 const dataMembers = new Set([
@@ -47,7 +47,7 @@ export class Pseudonyms {
 
   /** Returns a copy of a part of a history. `name` is that of its member. */
   apply(value: unknown, name = ""): unknown {
-    if (typeof value === "string") return terms.test(name) ? value : this.#inText(value, name);
+    if (typeof value === "string") return isTerm(name, value) ? this.#replace(value, false) : this.#inText(value, name);
     if (Array.isArray(value)) return value.map((each) => this.apply(each, name));
     if (!isObject(value)) return value;
     return Object.fromEntries(

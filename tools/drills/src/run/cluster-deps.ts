@@ -29,6 +29,7 @@ export interface OutsideDeps {
   readonly random: Random;
   readonly fetchJson: FetchJson;
   readonly runCommand: DrillDeps["runCommand"];
+  readonly givenSecrets?: DrillDeps["givenSecrets"];
   readonly readCpu?: DrillDeps["readCpu"];
   readonly onUnanswered?: DrillDeps["onUnanswered"];
   readonly listOutsideFaults?: DrillDeps["listOutsideFaults"];

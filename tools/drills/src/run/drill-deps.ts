@@ -12,6 +12,7 @@ import type { ServiceDeps } from "@azimuth/runs/loads/service-client.ts";
 import type { OpenDeployment } from "@azimuth/zonal-service/deployment.ts";
 import type { CpuTimes } from "@azimuth/zonal-service/machine-load.ts";
 import type { Secrets } from "@azimuth/zonal-service/traffic/secrets.ts";
+import type { GivenSecrets } from "../evidence/conceal.ts";
 import type { Service } from "@azimuth/operator/signed-client.ts";
 import type { Ending } from "@azimuth/harness/sleep.ts";
 import type { LoadSpec } from "@azimuth/runs/loads/load-spec.ts";
@@ -75,6 +76,8 @@ export interface DrillDeps extends ServiceDeps {
   readonly keptService?: KeptService | undefined;
   /** The secrets of the drill, of its command line and of its environment. Without it, only the first are masked. */
   readonly secrets?: Secrets | undefined;
+  /** Returns what the drill's secrets are collected from, if `secrets` is absent. */
+  readonly givenSecrets?: (() => GivenSecrets) | undefined;
   /** Runs a `command` assertion; undefined where commands are not allowed. */
   readonly runCommand: ((command: string) => Promise<CommandResult>) | undefined;
 }

@@ -20,23 +20,107 @@ const labelledValue = /"((?:[^"\\\n]|\\.){1,4096})"|'([^'\n]{1,4096})'|(?:\\")?(
 const notLiteral =
   /^\{|\{[\w.-]+\}|^\$[{(]|^\$[A-Z_\d]+$|\*\*\*|^#[\da-z]{8}$|^[.~]*\/[a-z_.-]+(\/|$)|^\d{4}-\d\d-\d\d/;
 const randomRun = /[A-Za-z\d]{20,}/g;
+/** The end of a name whose value is a secret even if it is a plain word, unlike that of `DESKTOP_SESSION`. */
+const passwordName = /(pass(word|wd|phrase|code)?|_pwd?|secret|token|(api|secret|private|signing).?key)(_?\d+)?$/i;
+/** The end of a name whose value is a setting, unless it is a URL or a command with a secret within. */
+const settingName = new RegExp(
+  "(^|[_.-])(tables?|index|queue|topic|stream|bucket|arn|name|prefix|region|zone|host|domain|endpoint|ur[il]|path|dir|" +
+    "file|env|stage|mode|level|version|image|model|format|timeout|ttl|locale|lang|tz|algorithm|options|opts)$",
+  "i",
+);
+const switchValue = /^(true|false|yes|no|on|off|none|null|enabled|disabled|required|optional|\d{1,3})$/i;
+/** A URL, a path, a host or a file, an email address, a colour, a quantity, a time or a reference to a variable. */
+const settingValue = new RegExp(
+  String.raw`^[a-z][\w+:-]*://|^([.~]+/|/[a-z_.-]+(/|$)|/[A-Z][a-z]+/|[A-Z]:\\)|^([\w.+-]+@)?[\w/.-]+\.[a-z]{1,12}$|^[a-z\d.-]+:\d{2,5}$|` +
+    String.raw`^#[\da-fA-F]{6,8}$|^[\d.]{1,12} ?[a-zA-Z%]{1,7}$|^[\d\s*/,:.TZ+-]{1,19}$|` +
+    String.raw`^\d{4}-\d\d-\d\dT|^\$\{?\w+\}?$`,
+);
+const uuid = /[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/gi;
+/** A word of a command that is a path, whose folders may have random names. */
+const pathWord = /(?<![^\s"'=])([.~]*\/|[A-Z]:\\|file:)[^\s"']*/g;
+
+/** The secrets that a name or a place shows, and the values that only have the form of one. */
+export interface Found {
+  readonly given: readonly string[];
+  readonly presumed: readonly string[];
+}
 
 /** Returns the secrets in NAME=VALUE, as a user gives it to a program. */
 export function secretsInVariable(variable: string): readonly string[] {
   const [name = "", value = ""] = variable.split(/=(.*)/s);
   // AWS issues no such key, and a dummy such as "testing" may also be a part of the command.
-  if (name.startsWith("AWS_") && isOrdinary(value)) return [];
+  if ((name.startsWith("AWS_") && isOrdinary(value)) || switchValue.test(value)) return [];
   const isSecret = isSecretName(name) || (isCredentialName(name) && !isOrdinary(value));
   const random = value.match(randomRun)?.filter((run) => /\d[A-Za-z]+\d/.test(run)) ?? [];
-  return [...(isSecret && !value.includes("{services.") ? [value] : []), ...random, ...secretsInCommand(value)];
+  const named = /\{(services|env)\./.test(value) ? [] : [...(isSecret ? [value] : []), ...namedSecrets(name, value)];
+  return [...named, ...random, ...secretsInCommand(value)];
 }
 
-/** Returns those among inherited variables, most of which have nothing to do with the program. */
-export function secretsInEnvironment(environment: Readonly<Record<string, string | undefined>>): readonly string[] {
-  return Object.entries(environment).flatMap(([name, value = ""]) => [
-    ...(isSecretName(name) && !isOrdinary(value) && !notLiteral.test(value) ? [value] : []),
-    ...secretsInOutput(value),
-  ]);
+/** Returns those in an inherited variable, most of which have nothing to do with the program. */
+export function secretsInInherited(name: string, value: string): Found {
+  const isSetting = settingName.test(name) && !isSecretName(name);
+  return {
+    given: [...(notLiteral.test(value) ? [] : namedSecrets(name, value)), ...secretsInOutput(value)],
+    presumed:
+      isSetting || /^(npm|AZIMUTH)_/.test(name)
+        ? []
+        : (value.replaceAll(pathWord, "").match(randomRun) ?? []).filter(looksRandom),
+  };
+}
+
+/** Returns those in a variable of a `.env` file, where every value counts unless it has the form of a setting. */
+export function secretsInEnvFile(name: string, value: string): Found {
+  const given = [...namedSecrets(name, value), ...secretsInCommand(value)];
+  if (value.includes("://")) return { given, presumed: randomWordsIn(value.replace(/:\/\/[^/?]*/, " ")) };
+  if (isOrdinary(value) || (settingName.test(name) && !isCredentialName(name))) return { given, presumed: [] };
+  const isSetting = settingValue.test(value) || settingName.test(name);
+  return {
+    given,
+    presumed: [...(isSetting ? [] : [value]), ...randomWordsIn(isSetting ? value.replaceAll(pathWord, "") : value)],
+  };
+}
+
+/** Returns the value if the name is that of a secret, and the password of a login. */
+function namedSecrets(name: string, value: string): readonly string[] {
+  if (/(^|[_-])(login|auth|credentials|user)$/i.test(name) && /^[\w.@-]+:(?!\/\/)\S+$/.test(value)) {
+    return [value.slice(value.indexOf(":") + 1)].filter((password) => !notLiteral.test(password));
+  }
+  const isPlain = isOrdinary(value) || value.length < 6;
+  const isPassword = passwordName.test(name) && !name.startsWith("AWS_") && !switchValue.test(value);
+  return isSecretName(name) && (!isPlain || isPassword) ? [value] : [];
+}
+
+/** Returns those in the command of a program. A word of a list may have spaces, quotes and any other character. */
+export function secretsInWords(command: string | readonly string[]): Found {
+  const words = typeof command === "string" ? [] : command;
+  const text = typeof command === "string" ? command : command.join(" ");
+  const values = words.flatMap((word, position) => {
+    const flag = /^--(?!no-)([\w-]+)$/.exec(words[position - 1] ?? "")?.[1];
+    const [, name = flag, value = word] =
+      /^(?:--|-D)?([\w.-]+)=(?!=*$)(.*)$/s.exec(flag && isSecretName(flag) ? "" : word) ?? [];
+    return name === undefined || value.startsWith("--") || notLiteral.test(value) ? [] : namedSecrets(name, value);
+  });
+  const logins = [...text.matchAll(/(?<!\S)(?:-u|--user|--login|--auth)[ =]["']?([^\s"']+)/g)].flatMap(
+    ([, login = ""]) => (/^\d+:\d+$/.test(login) ? [] : namedSecrets("login", login)),
+  );
+  return {
+    given: [...values, ...logins, ...secretsInCommand(text)],
+    presumed: randomWordsIn(text.replaceAll(pathWord, "").replaceAll(uuid, "")),
+  };
+}
+
+/** Returns the words that have a random part, such as `sk_live_4eC39HqLyjWD`, and those parts. */
+function randomWordsIn(text: string): readonly string[] {
+  return (text.match(/[\w+-]{8,}/g) ?? []).flatMap((word) => {
+    const runs = word.split(/[_+-]/).filter(looksRandom);
+    return runs.length === 0 && word.match(uuid) === null ? [] : [word, ...runs];
+  });
+}
+
+/** Whether letters and digits, or small and capital letters, alternate more often than in a name. */
+export function looksRandom(run: string): boolean {
+  const changes = run.match(/\d(?=[A-Za-z])|[A-Za-z](?=\d)|[a-z](?=[A-Z])/g)?.length ?? 0;
+  return (changes >= 5 && changes >= run.length / 3) || (run.length >= 16 && /\d[A-Za-z]+\d/.test(run) && changes >= 4);
 }
 
 /** Returns those in a command or a URL. */
@@ -75,6 +159,6 @@ function labelledIn(text: string): readonly string[] {
     labelledValue.lastIndex = index + start.length;
     const [, double, single, bare = ""] = labelledValue.exec(text) ?? [];
     const value = double?.replaceAll(/\\(["\\/])/g, "$1") ?? single ?? bare.replace(/(?<!\{.*)[.}…]$/, "");
-    return notLiteral.test(value) || /^(--|Bearer$|$)/.test(value) ? [] : value;
+    return notLiteral.test(value) || /^(--|Bearer$|$)/.test(value) || switchValue.test(value) ? [] : value;
   });
 }

@@ -19,16 +19,31 @@ const entityByCharacter: Readonly<Record<string, string>> = {
   "'": "apos",
 };
 
+/** The passwords of tutorials and emulators, which are also words of commands, logs and reports. */
+const commonPassword =
+  /^(password|secret|testing|example|default|changeme|postgres|dynamodb|localstack|localhost|development|azimuth)$/i;
+/** The value after `PASSWORD=` or `--password`, or between the user and the host of a URL. */
+const labelledWord = new RegExp(
+  String.raw`((?:pass(?:word|wd|phrase)?|pwd|secret|token|(?:api|_)key)=["']?|` +
+    String.raw`--[\w-]{0,64}(?:pass(?:word|wd|phrase)?|secret|token|api-key) ["']?|://[^\s/:@]{0,256}:(?=[^\s@]{1,20}@))` +
+    String.raw`([^\s"'\\&;,@<]{3,20})`,
+  "gi",
+);
+
 /** A part of a secret between the separators of tokens and of Base64. */
 export const segment = /[^./+=:|\s]+/g;
 /** A segment of this length is also masked where it stands alone. */
 const segmentLengthMin = 12;
+
+/** A presumed secret has only the form of one. Those of the traffic may be so many that some are forgotten. */
+type Source = "given" | "presumed" | "traffic";
 
 interface Secret {
   readonly text: string;
   readonly isOrdinary: boolean;
   /** Whether the users' requests carry it. */
   isSent: boolean;
+  source: Source;
   /** The runs of letters and digits, which no escaping changes. */
   readonly runs: readonly string[];
   readonly key: number;
@@ -44,40 +59,70 @@ export class Secrets {
   readonly #secretsByKey = new Map<number, Set<Secret>>();
   readonly #secretsByStart = new Map<string, Set<Secret>>();
   readonly #latest: Secret[] = [];
-  readonly #names: readonly string[];
+  readonly #names = new Set<string>();
+  /** The given secrets that are too short or too common to be masked anywhere but after the name of a secret. */
+  readonly #words = new Set<string>();
   #count = 0;
 
   /** `names` are never masked, as the name of a service "postgres" that has this password too. */
-  constructor(names: readonly string[] = []) {
-    this.#names = names;
+  keepNames(names: readonly string[]): void {
+    for (const name of names) {
+      this.#names.add(name);
+      this.#forget(this.#secretByText.get(name));
+    }
+  }
+
+  /** Forgets the presumed secrets in a name, such as that of a table, which shows that they are settings. */
+  dismissPresumed(name: string): void {
+    this.removeFrom(name, (found, secret) => {
+      if (secret.source === "presumed") this.#forget(secret);
+      return found;
+    });
   }
 
   /** Adds a credential of the users' requests. */
   add(value: string): void {
-    if (this.#secretByText.get(value.slice(0, partLengthMax))?.isSent !== true) this.#add(value, base64FormsOf, true);
+    if (this.#secretByText.get(value.slice(0, partLengthMax))?.isSent === true) return;
+    this.#add(value, base64FormsOf, "traffic", true);
   }
 
   /** Adds secrets of variables and commands. */
   addGiven(values: readonly string[]): void {
-    for (const value of values) this.#add(value, base64FormsOf, false);
+    for (const value of values) {
+      if (value.length < lengthMin || commonPassword.test(value)) this.#words.add(value);
+      else this.#add(value, base64FormsOf, "given");
+    }
+  }
+
+  /** Adds values of variables and commands that may be secrets, although no name says so. */
+  addPresumed(values: readonly string[]): void {
+    for (const value of values) this.#add(value, base64FormsOf, "presumed");
   }
 
   /** Adds secrets of responses and logs. There may be one for each request, so their Base64 is not kept. */
   addSeen(values: readonly string[]): void {
-    // The copy lets go of the text around the value.
-    for (const value of values) if (!this.#secretByText.has(value)) this.#add(structuredClone(value), () => [], false);
+    for (const value of values) {
+      // The copy lets go of the text around the value.
+      if (!this.#secretByText.has(value)) this.#add(structuredClone(value), () => [], "traffic");
+    }
   }
 
-  #add(value: string, formsOf: (part: string) => readonly string[], isSent: boolean): void {
-    if (value.length < lengthMin || this.#names.includes(value)) return;
+  #add(value: string, formsOf: (part: string) => readonly string[], source: Source, isSent = false): void {
+    if (value.length < lengthMin || this.#names.has(value)) return;
     for (const text of partsOf(value).flatMap((part) => [part, ...formsOf(part)])) {
       for (let start = 0; start < text.length; start += partLengthMax) {
-        this.#keep(text.slice(start, start + partLengthMax), isSent);
+        this.#keep(text.slice(start, start + partLengthMax), source, isSent);
       }
     }
     for (const text of value.match(segment) ?? []) {
-      if (text.length >= segmentLengthMin && !isOrdinary(text)) this.#keep(text.slice(0, partLengthMax), false);
+      if (text.length >= segmentLengthMin && !isOrdinary(text)) this.#keep(text.slice(0, partLengthMax), source, false);
     }
+  }
+
+  /** Returns the secrets that a later command with the same variables and words knows too, and their Base64. */
+  given(): readonly string[] {
+    const own = [...this.#secretByText.values()].filter(({ source }) => source !== "traffic");
+    return [...own.map(({ text }) => text), ...this.#words];
   }
 
   addHeaders(headers: Readonly<Record<string, string>>): void {
@@ -85,6 +130,14 @@ export class Secrets {
   }
 
   removeFrom(text: string, masking: Masking = () => mask): string {
+    const rest = this.#withoutValues(text, masking);
+    if (this.#words.size === 0) return rest;
+    return rest.replaceAll(labelledWord, (whole, label: string, word: string) =>
+      this.#words.has(word) ? label + masking(word, secretOf(word, "given", { isOrdinary: true })) : whole,
+    );
+  }
+
+  #withoutValues(text: string, masking: Masking): string {
     if (this.#secretByText.size === 0 || text.length < lengthMin) return text;
     const found = new Set<Secret>();
     const keys = new Set([0]);
@@ -120,24 +173,28 @@ export class Secrets {
     return text;
   }
 
-  #keep(text: string, isSent: boolean): void {
+  #keep(text: string, source: Source, isSent: boolean): void {
     const known = this.#secretByText.get(text);
     if (known !== undefined) known.isSent ||= isSent;
+    if (known !== undefined && source === "given") known.source = source;
     if (text.length < lengthMin || known !== undefined) return;
     const runs = text.split(/[^A-Za-z\d]+/);
-    const secret = { text, runs, isSent, isOrdinary: isOrdinary(text), key: this.#rarestKeyOf(runs) };
+    const secret = secretOf(text, source, { runs, isSent, key: this.#rarestKeyOf(runs) });
     this.#secretByText.set(text, secret);
     this.#secretsByKey.set(secret.key, (this.#secretsByKey.get(secret.key) ?? new Set<Secret>()).add(secret));
     const start = text.slice(0, lengthMin);
     this.#secretsByStart.set(start, (this.#secretsByStart.get(start) ?? new Set<Secret>()).add(secret));
-    if (++this.#count <= secretsMax) return;
+    if (source !== "traffic" || ++this.#count <= secretsMax) return;
     const position = this.#count % secretsMax;
-    const oldest = this.#latest[position];
+    if (this.#latest[position]?.source === "traffic") this.#forget(this.#latest[position]);
     this.#latest[position] = secret;
-    if (oldest === undefined) return;
-    this.#secretByText.delete(oldest.text);
-    forget(this.#secretsByKey, oldest.key, oldest);
-    forget(this.#secretsByStart, oldest.text.slice(0, lengthMin), oldest);
+  }
+
+  #forget(secret: Secret | undefined): void {
+    if (secret === undefined) return;
+    this.#secretByText.delete(secret.text);
+    forget(this.#secretsByKey, secret.key, secret);
+    forget(this.#secretsByStart, secret.text.slice(0, lengthMin), secret);
   }
 
   /** A key is a few adjacent characters. It is 0 if no run is long enough, and that secret is always searched for. */
@@ -152,6 +209,10 @@ export class Secrets {
     }
     return rarest;
   }
+}
+
+function secretOf(text: string, source: Source, more: Partial<Secret>): Secret {
+  return { text, source, isOrdinary: isOrdinary(text), isSent: false, runs: [], key: 0, ...more };
 }
 
 function forget<Key>(index: Map<Key, Set<Secret>>, key: Key, secret: Secret): void {
@@ -239,10 +300,12 @@ function escapesOf(character: string): readonly string[] {
   const units = character.split("").map((unit) => unit.charCodeAt(0));
   const [bytes, code] = [[...Buffer.from(character)], character.codePointAt(0) ?? 0];
   return [
+    // CSV doubles a quote.
+    ...(character === '"' ? [String.raw`\\*""`] : []),
     bytes.map((byte) => `%(?:25)?${hex(byte, 2)}`).join(""),
     bytes.map((byte) => String.raw`\\+x${hex(byte, 2)}`).join(""),
     units.map((unit) => String.raw`\\+u${hex(unit, 4)}`).join(""),
-    `&(?:#0*${code}|#[xX]0*${hex(code, 1)}|${entityByCharacter[character] ?? "#"});`,
+    String.raw`\\*&(?:amp;)?(?:#0*${code}|#[xX]0*${hex(code, 1)}|${entityByCharacter[character] ?? "#"});`,
     String.raw`\\*${units.map((unit) => `\\u${unit.toString(16).padStart(4, "0")}`).join("")}`,
     ...(character === " " ? [String.raw`\+`] : []),
     ...(character === "\n" ? [String.raw`\\+n`] : []),

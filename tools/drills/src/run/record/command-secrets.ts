@@ -1,6 +1,9 @@
 // Replaces the secrets in a shell command by environment variables, because a drill file is meant to be committed.
+import { commandText } from "@azimuth/harness/programs/program.ts";
 import { secretsInCommand, secretsInVariable } from "@azimuth/zonal-service/traffic/find-secrets.ts";
+import { isObject } from "@azimuth/zonal-service/traffic/json.ts";
 import { escapePattern } from "@azimuth/zonal-service/traffic/rows.ts";
+import { isOrdinary, type Secrets } from "@azimuth/zonal-service/traffic/secrets.ts";
 
 const assignment = /(?<!\S)([A-Za-z_]\w*)=("[^"]*"|'[^']*'|[^\s;&|]*)/g;
 /** A shorter value is a dummy. */
@@ -11,9 +14,46 @@ export class CommandSecrets {
   readonly descriptionByVariable = new Map<string, string>();
   readonly #variableBySecret = new Map<string, string>();
   readonly #isWindows: boolean;
+  readonly #given: Secrets | undefined;
 
-  constructor({ isWindows }: { readonly isWindows: boolean }) {
+  /** `given` are the secrets of the project, which a command may have without a name. */
+  constructor({ isWindows, given }: { readonly isWindows: boolean; readonly given?: Secrets }) {
+    this.#given = given;
     this.#isWindows = isWindows;
+  }
+
+  /** Returns the fields of a drill file with variables for the secrets in its commands and in each `env`. */
+  removeFromHead<Head extends object>(head: Head): Head {
+    const change = (value: unknown, name: string): unknown => {
+      const isWords = Array.isArray(value) && value.every((word) => typeof word === "string");
+      if (/^(run|setup)$/.test(name) && (typeof value === "string" || isWords)) {
+        const line = commandText(value);
+        const changed = this.removeFrom(line, name === "run" ? "--service" : "--setup");
+        return changed === line ? value : changed;
+      }
+      if (!isObject(value)) return value;
+      const member = (own: string, each: unknown): unknown =>
+        name === "env" && typeof each === "string" ? this.#removeFromVariable(own, each) : change(each, own);
+      return Object.fromEntries(Object.entries(value).map(([own, each]) => [own, member(own, each)]));
+    };
+    return change(head, "") as Head;
+  }
+
+  #removeFromVariable(name: string, value: string): string {
+    const secrets = [...secretsInVariable(`${name}=${value}`), ...this.#givenIn(value)];
+    const secret = secrets.filter((text) => this.#isSecret(text) && !text.includes("{")).sort(byLength);
+    if (secret.length === 0) return value;
+    const pattern = new RegExp(secret.map(escapePattern).join("|"), "g");
+    return value.replaceAll(pattern, (found) => `{env.${this.#variableOf(found, name)}}`);
+  }
+
+  /** A common password, such as "example" for a database that the drill starts, needs no variable. */
+  #isSecret(text: string): boolean {
+    return text.length >= lengthMin && this.#given?.removeFrom(text) !== text;
+  }
+
+  #givenIn(text: string): readonly string[] {
+    return this.#given?.given().filter((secret) => !isOrdinary(secret) && text.includes(secret)) ?? [];
   }
 
   /** `flag` is the option that gave the command. */
@@ -25,9 +65,10 @@ export class CommandSecrets {
         secretsInVariable(`${name}=${value.replace(/^(["'])(.*)\1$/s, "$2")}`),
       ),
       ...secretsInCommand(command.replaceAll(assignment, "")),
+      ...this.#givenIn(command),
     ]
-      .filter((text) => text.length >= lengthMin && !isExpanded(text))
-      .sort((one, two) => two.length - one.length);
+      .filter((text) => this.#isSecret(text) && !isExpanded(text))
+      .sort(byLength);
     if (secrets.length === 0) return command;
     const pattern = String.raw`(?<![A-Za-z\d])(${secrets.map(escapePattern).join("|")})(?![A-Za-z\d])|\\.|["']`;
     let quote = "";
@@ -49,4 +90,8 @@ export class CommandSecrets {
     this.descriptionByVariable.set(variable, `the secret of ${flag} that it replaces in the file`);
     return variable;
   }
+}
+
+function byLength(one: string, other: string): number {
+  return other.length - one.length;
 }

@@ -1,6 +1,7 @@
 // Chooses the requests of a recording that become steps, and divides them into journeys. It keeps those that add a
 // route or a DynamoDB call, and those on which they depend, in the recorded order.
 import { isObject, parseJson } from "@azimuth/zonal-service/traffic/json.ts";
+import type { Secrets } from "@azimuth/zonal-service/traffic/secrets.ts";
 import { journeysMax, stepsMax } from "../../spec/file/journey-fields.ts";
 import { Bindings, optionOf, withUnderlying, type Binding } from "./bindings.ts";
 import { effectsOf } from "./effects.ts";
@@ -19,9 +20,13 @@ const keptMax = 400;
 /** The number of earlier requests with the same cookies or the same id that are considered for a step. */
 const relatedMax = 50;
 
-/** Throws a RecordingError if the service has accepted no request. */
-export function draftJourneys(requests: readonly Recorded[], otherCalls?: Recording["otherCalls"]): Draft {
-  const index = new RecordingIndex(requests);
+/** Throws a RecordingError if the service has accepted no request. No value with one of `given` stays as recorded. */
+export function draftJourneys(
+  requests: readonly Recorded[],
+  otherCalls?: Recording["otherCalls"],
+  given?: Secrets,
+): Draft {
+  const index = new RecordingIndex(requests, given);
   if (index.visits.length === 0) {
     const [route, refusal] = [...index.refusalByRoute][0] ?? [];
     throw new RecordingError(

@@ -6,7 +6,7 @@ import { parseCookies, type Cookie } from "@azimuth/zonal-service/traffic/cookie
 import { secretsInCommand, secretsInOutput } from "@azimuth/zonal-service/traffic/find-secrets.ts";
 import { parseJson } from "@azimuth/zonal-service/traffic/json.ts";
 import { hasGraphqlErrors, hasJsonRpcError } from "@azimuth/zonal-service/traffic/responses.ts";
-import { Secrets } from "@azimuth/zonal-service/traffic/secrets.ts";
+import { isOrdinary, Secrets } from "@azimuth/zonal-service/traffic/secrets.ts";
 import { Credentials } from "./credentials.ts";
 import { effectsOf } from "./effects.ts";
 import { offersOf, type Offer } from "./offers.ts";
@@ -65,8 +65,10 @@ export class RecordingIndex {
   readonly #words = new Set<string>();
   readonly #recentSlugs: string[] = [];
   readonly #fixedPaths = new Set<string>();
+  readonly #given: Secrets;
 
-  constructor(recorded: readonly Recorded[]) {
+  constructor(recorded: readonly Recorded[], given = new Secrets()) {
+    this.#given = given;
     const requests = withCachedBodies(recorded).map((request) => ({ request, fields: fieldsOf(request) }));
     this.credentials = new Credentials(requests);
     const wanted = new Set(requests.flatMap(({ fields }) => fields.flatMap(({ text }) => [text, ...partsOf(text)])));
@@ -88,7 +90,12 @@ export class RecordingIndex {
   }
 
   hasSecret(text: string): boolean {
-    return this.secrets.removeFrom(text) !== text;
+    return this.secrets.removeFrom(text) !== text || this.#hasGiven(text);
+  }
+
+  /** A password that is a plain word counts only as a whole value. */
+  #hasGiven(text: string): boolean {
+    return this.#given.removeFrom(text, (found, secret) => (secret.isOrdinary && found !== text ? found : "")) !== text;
   }
 
   #isValue(text: string): boolean {
@@ -110,6 +117,7 @@ export class RecordingIndex {
 
   /** Whether a part of a path may differ between users. A user may be called "admin", like a part of the service. */
   readonly isParameter = ({ name, text }: Pick<Field, "name" | "text">): boolean => {
+    if (!isOrdinary(text) && this.#hasGiven(text)) return true;
     const isFirstWord = pathStart.test(name) && /^[a-z_-]{1,19}$/.test(text);
     const followsVerb = /(delete|remove|edit|update)[\w-]*\/$/i.test(name) && !/^[a-z_-]+$/.test(text);
     return !isFirstWord && !this.#fixedPaths.has(name + text) && (followsVerb || this.#isValue(text));
@@ -124,7 +132,7 @@ export class RecordingIndex {
         field.place === "file"
           ? []
           : (/^\S+:\/\/\S+$/.test(field.text) ? secretsInCommand : secretsInOutput)(field.text);
-      if (within.length > 0) this.compoundSecrets.add(field.text);
+      if (within.length > 0 || this.#hasGiven(field.text)) this.compoundSecrets.add(field.text);
       within.forEach(addSecret);
       if (within.length > 0 && !this.hasSecret(field.text)) addSecret(field.text);
       if (this.isPassword(field) || isCredential(field)) addSecret(field.text);

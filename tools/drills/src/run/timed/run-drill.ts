@@ -172,7 +172,8 @@ class DrillRun {
     this.#deps = deps;
     this.#drill = drill;
     this.#options = options;
-    this.#secrets = deps.keptService?.secrets ?? deps.secrets ?? secretsOf({ drill });
+    this.#secrets = deps.keptService?.secrets ?? deps.secrets ?? secretsOf({ ...deps.givenSecrets?.(), drill });
+    this.#secrets.addGiven([deps.service.credentials.secretAccessKey]);
     this.seed = drill.seed ?? deps.random.integer(randomSeeds);
     this.#traffic = new TrafficReader(deps, deps.clock, () => void this.#keepRequests());
     this.#faults = new FaultLog(deps, deps.clock, (message) => this.#emitNote(message));

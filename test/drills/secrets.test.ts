@@ -8,7 +8,10 @@ import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { test, type TestContext } from "node:test";
 import { gunzipSync } from "node:zlib";
+import { readCredentials } from "@azimuth/local-cluster/local-files.ts";
+import { freePorts } from "../../scripts/bench/processes.ts";
 import { root } from "../../scripts/source-files.ts";
+import { until } from "../wait.ts";
 
 const special = `marked"<4>&/+`;
 const timing = { steady: "1s", recovery: "1s" };
@@ -212,4 +215,31 @@ test("no secret reaches a recording, whose archive and drill file still replay",
   const { users } = JSON.parse(read("drill-reports/own.json")) as { users: { requests: number; failed: number } };
   assert.deepEqual([users.requests > 0, users.failed], [true, 0], replay.output);
   assertClean([]);
+});
+
+test("no secret reaches the report of a drill that the console runs", async (context) => {
+  const { run, folder, assertClean } = openProject(context);
+  const data = ["--data", join(folder, "data")];
+  const [port = "", consolePort = ""] = (await freePorts(2)).map(String);
+  const started = await run(["start", "--in-memory", "--port", port, "--console-port", consolePort, ...data]);
+  try {
+    const { console: url } = JSON.parse(readFileSync(join(folder, "data/cluster.json"), "utf8")) as { console: string };
+    const key = readCredentials(join(folder, "data"))?.secretAccessKey ?? assert.fail(started.output);
+    const description = `It uses marked-env1 marked-inherited1 ${key}`;
+    const body = JSON.stringify({
+      document: { name: "own", description, load: { kv: 20 }, ...timing, steps },
+    });
+    const reply = await fetch(`${url}/api/drills`, {
+      method: "POST",
+      headers: { "content-type": "application/json" },
+      body,
+    });
+    assert.equal(reply.status, 200, await reply.text());
+    await until("the report exists", async () => (await fetch(`${url}/api/drills/report`)).ok);
+    const report = await (await fetch(`${url}/api/drills/report`)).text();
+    assert.match(report, /It uses \*\*\* \*\*\* \*\*\*/);
+    assertClean([], { report });
+  } finally {
+    await run(["stop", ...data]);
+  }
 });

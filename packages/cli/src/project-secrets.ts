@@ -4,6 +4,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { maskedFile, secretsOf, type GivenSecrets } from "@azimuth/drills/evidence/conceal.ts";
+import { makeGuestLogin, makeLogin } from "@azimuth/foundation/tls/real-login.ts";
 import {
   namedEnvFiles,
   projectSettings,
@@ -12,7 +13,7 @@ import {
 } from "@azimuth/harness/environment/real-env-files.ts";
 import { commandText } from "@azimuth/harness/programs/program.ts";
 import { readText } from "@azimuth/harness/programs/real-text-file.ts";
-import { credentialsFile } from "@azimuth/local-cluster/local-files.ts";
+import { credentialsFile, tlsFolder } from "@azimuth/local-cluster/local-files.ts";
 import { programsOf } from "@azimuth/zonal-service/programs.ts";
 import { stringsIn } from "@azimuth/zonal-service/traffic/json.ts";
 import type { Secrets } from "@azimuth/zonal-service/traffic/secrets.ts";
@@ -50,12 +51,17 @@ export function withoutProjectSecrets(context: SecretsContext, file: string, tex
 function readProjectSecrets({ invocation: { folder, defaultData }, environment }: SecretsContext): GivenSecrets {
   return {
     environment,
+    keys: unlessFailing(() => loginsOf(tlsFolder(defaultData))).map((login) => login.replace(/^[^:]*:/, "")),
     settings: [
       ...projectSettings(folder),
       ...settingsIn(credentialsFile(defaultData)),
       ...composeSettings(folder, environment),
     ],
   };
+}
+
+function loginsOf(tls: string): readonly string[] {
+  return existsSync(tls) ? [makeLogin(tls), makeGuestLogin(tls)] : [];
 }
 
 /** The file that `azimuth compose` has written names the files of its --env-file. */

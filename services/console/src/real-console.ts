@@ -28,6 +28,7 @@ import type { DrillText } from "./drill-manager.ts";
 import { createSimulateCommand } from "./experiments/real-simulate-command.ts";
 import { openHistoryStore } from "./history/real-history-store.ts";
 import { followPlan, type PlanFile } from "./planned-nodes.ts";
+import { readGivenSecrets } from "./sharing/real-given-secrets.ts";
 
 /** On a busy machine a healthy process may take a second. */
 const statusTimeoutMs = 2_000;
@@ -79,6 +80,9 @@ async function start(host: ConsoleHost): Promise<void> {
   );
   const stopping = new AbortController();
   scope.onEnd(() => stopping.abort());
+  const login = chooseLogin(flags, log);
+  const guestLogin =
+    flags.guestLogin ?? (isShared && tls.folder !== undefined ? makeGuestLogin(tls.folder) : undefined);
   const handler = createConsole(
     {
       clock,
@@ -88,6 +92,7 @@ async function start(host: ConsoleHost): Promise<void> {
       labFiles,
       builtInDrills: () => simplestFirst(drillsIn(drillsDirectory), "drills"),
       readCpu,
+      givenSecrets: () => readGivenSecrets(host.environment, [login?.text, guestLogin]),
       builtInIncidents: () => drillsIn(join(drillsDirectory, "mystery")),
       experiments: {
         builtIn: () => simplestFirst(drillsIn(join(drillsDirectory, "experiments")), "experiments"),
@@ -105,8 +110,8 @@ async function start(host: ConsoleHost): Promise<void> {
     listen,
     port: "console",
     names: httpNames,
-    login: chooseLogin(flags, log),
-    guestLogin: flags.guestLogin ?? (isShared && tls.folder !== undefined ? makeGuestLogin(tls.folder) : undefined),
+    login,
+    guestLogin,
     certificates: publicCertificates({ certificate, folder: tls.folder, hosts }, log),
     headers: pageHeaders,
     failed: (error) => log.error("a request failed", { error: String(error) }),

@@ -165,7 +165,7 @@ export async function runOnce(
   const { deps, console } = await openDeps(context, command);
   projectSecrets(outer, {
     keys: [deps.service.credentials.secretAccessKey],
-    environment: { CONSOLE_URL: console.url, CONSOLE_LOGIN: console.login },
+    environment: { CONSOLE_URL: command.temporary?.controlUrl ?? console.url, CONSOLE_LOGIN: console.login },
   });
   const name = given.replacement ? "a drill of a service" : `the drill "${secrets.removeFrom(drill.name)}"`;
   const claim = await Claim.take(deps, `${name} in ${console.drillId === undefined ? "a terminal" : "the console"}`);

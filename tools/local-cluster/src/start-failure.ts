@@ -1,7 +1,7 @@
 // Explains why a local cluster could not be started. Known causes have their own message; otherwise the error shows the
 // end of the log of the process that failed.
 import { existsSync, readFileSync, statfsSync, statSync } from "node:fs";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { bytesText } from "@azimuth/foundation/text/sizes.ts";
 
 /** An error that the user can act on. Its message is shown without a stack trace. */
@@ -46,8 +46,10 @@ export class StartLogs {
     const [log, before] = [existsSync(path) ? readFileSync(path) : Buffer.alloc(0), this.#sizes.get(name) ?? 0];
     // A log that has become shorter was rotated.
     const output = log.subarray(log.length < before ? 0 : before).toString("utf8");
+    // The words in the directory's name say nothing about the failure.
+    const withoutPaths = output.replaceAll(resolve(this.#directory), "");
     const message =
-      messageFor(output, this.#directory) ??
+      messageFor(withoutPaths, this.#directory) ??
       lowSpaceWarning(this.#directory) ??
       `${name} exited while starting (${how})`;
     return new ProcessEnded(message, path, output);

@@ -5,17 +5,17 @@
 import * as fs from "node:fs";
 import { join } from "node:path";
 import { syncFolder } from "@azimuth/foundation/disk/real-durability.ts";
+import { classifyFailure } from "../classify-failure.ts";
 
 const markerName = "rocksdb-damaged";
 const setAsideFolder = /^damaged-\d+$/;
-/** The binding reports every error as EIO, so only RocksDB's message distinguishes damage from a failing disk. */
-const damagePattern = /checksum mismatch|Corruption: |may be corrupted|corrupted compressed|bad block contents/i;
 
 /** Records an error of the database in the node's directory, if it says that a file is damaged. */
 export function markIfDamaged(directory: string, error: Error): void {
-  if (!damagePattern.test(error.message)) return;
+  const { kind, reason } = classifyFailure(error);
+  if (kind !== "damaged") return;
   try {
-    fs.writeFileSync(join(directory, markerName), error.message);
+    fs.writeFileSync(join(directory, markerName), reason);
   } catch {
     // The next process meets the same error, and tries again.
   }
@@ -38,7 +38,9 @@ export function setAsideIfDamaged(directory: string): string | undefined {
   // After a power cut, the marker must be gone only if all files have moved, and must not meet the new database.
   fs.rmSync(marker);
   syncFolder(directory);
-  const [file] = /\d+\.sst|MANIFEST-\d+/.exec(message) ?? [];
+  // The path of the directory may have such a name in it, too.
+  const withoutPaths = message.replaceAll(join(directory, "rocksdb"), "");
+  const [file] = /\d+\.sst|MANIFEST-\d+|CURRENT/.exec(withoutPaths) ?? [];
   return `RocksDB found ${file === undefined ? "a damaged file" : `damage in its file ${file}`}`;
 }
 

@@ -39,7 +39,12 @@ export function openRealStorage(options: StorageOptions, done: (storage: NodeSto
   const { clock, log, faults, onFatal, openFiles = createRealFiles } = options;
   const directory = join(options.directory, "log");
   if (emptyIfRemoved(options.directory)) log.warn("the data of the removed node is deleted; it joins as a new node");
-  const databaseDamage = setAsideIfDamaged(options.directory);
+  let databaseDamage: string | undefined;
+  try {
+    databaseDamage = setAsideIfDamaged(options.directory);
+  } catch (error) {
+    return onFatal(error as Error);
+  }
   if (databaseDamage !== undefined) log.error("the database is set aside, and is rebuilt", { reason: databaseDamage });
   const onDatabaseFatal = (error: Error): void => {
     markIfDamaged(options.directory, error);

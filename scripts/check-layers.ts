@@ -110,7 +110,7 @@ function checkImport(path: string, owner: string | undefined, target: string): s
 function checkRelativeImport(path: string, owner: string | undefined, target: string): string | undefined {
   if (owner === undefined) return undefined;
   const reached = posix.join(posix.dirname(path), target);
-  if (isTest(path) && reached === "test/wait.ts") return undefined;
+  if (isTest(path) && ["test/wait.ts", "test/cluster/small-disk.ts"].includes(reached)) return undefined;
   return packageOf(reached) === owner ? undefined : `reaches out of its package: ${target}`;
 }
 

@@ -19,8 +19,10 @@ import { maybeRotateLog } from "@azimuth/foundation/logging/real-log-rotation.ts
 import { makeFolders } from "@azimuth/foundation/real-folders.ts";
 import type RocksDB from "rocksdb-native";
 import { silentIterator, type Engine, type WriteOperation } from "./engine.ts";
+import { createRealDisk } from "./real-disk.ts";
 import { loadRocksDb } from "./rocksdb-binding.ts";
 import { asError, createNativeCalls, type NativeCalls } from "./rocksdb/calls.ts";
+import { mayCompact } from "./rocksdb/compaction-space.ts";
 import { Compactor } from "./rocksdb/compactor.ts";
 import { createRocksDbReader } from "./rocksdb/reader.ts";
 import { Snapshots } from "./rocksdb/snapshots.ts";
@@ -102,10 +104,12 @@ interface QueuedWrite {
   readonly done: () => void;
 }
 
-function createEngine(database: RocksDB, { path, clock, log, onFatal }: RocksDbEngineOptions): RocksDbEngine {
+function createEngine(database: RocksDB, options: RocksDbEngineOptions): RocksDbEngine {
+  const { path, clock, log, onFatal, writeBufferBytes = defaultWriteBufferBytes } = options;
   const calls = createNativeCalls(onFatal);
   const snapshots = new Snapshots(database, clock);
-  const compactor = new Compactor({ database, clock, log, calls, snapshots });
+  const hasSpace = () => mayCompact(database, createRealDisk([path]), writeBufferBytes);
+  const compactor = new Compactor({ database, clock, log, calls, snapshots, hasSpace });
   const readerDeps = { database, clock, calls, snapshots, sampler: compactor };
   const reader = createRocksDbReader(readerDeps);
   const writer = createWriter(database, calls, compactor);

@@ -1,18 +1,19 @@
 // The node's own process on a real directory.
 import assert from "node:assert/strict";
-import { spawn, spawnSync } from "node:child_process";
+import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { appendFileSync, mkdtempSync, readFileSync, readdirSync, rmSync, statfsSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
-import { test, type TestContext } from "node:test";
+import { test } from "node:test";
 import { silentLogger } from "@azimuth/foundation/logger.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import type { Engine } from "@azimuth/storage/engine.ts";
 import { createLogStore } from "@azimuth/storage/create-log-store.ts";
 import { createRealFiles } from "@azimuth/storage/real-files.ts";
 import { openRocksDbEngine } from "@azimuth/storage/rocksdb-engine.ts";
+import { mountDisk } from "../../../test/cluster/small-disk.ts";
 
 const main = join(import.meta.dirname, "..", "src", "main.ts");
 
@@ -86,18 +87,6 @@ test("a node that shuts down gracefully writes the clean-close marker for its lo
   assert.ok(corrupted.length > 0 || lostRecords !== undefined, "what was flipped counts as a torn write");
   rmSync(data, { recursive: true });
 });
-
-/** A small disk of its own; undefined, and the test skipped, where that is not allowed. */
-function mountDisk(context: TestContext, size: string): string | undefined {
-  const disk = mkdtempSync(join(tmpdir(), "azimuth-disk-"));
-  context.after(() => {
-    spawnSync("umount", ["--lazy", disk]);
-    rmSync(disk, { recursive: true });
-  });
-  if (spawnSync("mount", ["-t", "tmpfs", "-o", `size=${size}`, "tmpfs", disk]).status === 0) return disk;
-  context.skip("only root may mount a small disk");
-  return undefined;
-}
 
 test("a node says whose disk is full, and starts when there is space again", async (context) => {
   const disk = mountDisk(context, "8m");

@@ -5,10 +5,12 @@
 // A range is measured after it was deleted, after a burst of deletions in it, and when it is read slowly. Slow reads
 // also find the garbage from before a restart. Their time only selects what to measure; the measured size decides.
 //
-// Invariants: nothing here changes what a read returns; one compaction runs at a time; a failure is only logged.
+// Invariants: nothing here changes what a read returns; one compaction runs at a time; a failure is only logged,
+// unless it shows that a file is damaged.
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import type RocksDB from "rocksdb-native";
+import { classifyFailure } from "../classify-failure.ts";
 import type { WriteOperation } from "../engine.ts";
 import { asError, type NativeCalls } from "./calls.ts";
 import { compactRange, garbageAmong, garbageOfDeleted, widen, type Span } from "./garbage.ts";
@@ -31,6 +33,7 @@ const deletedShareMin = 0.05;
 const deletedBytesLimits = { least: 1 << 20, most: 64 << 20 };
 /** Further ranges are left to RocksDB. */
 const rangesMax = 16_384;
+const notCompacted = "deleted data could not be compacted";
 
 export interface CompactorDeps {
   readonly database: RocksDB;
@@ -38,6 +41,8 @@ export interface CompactorDeps {
   readonly log: Logger;
   readonly calls: NativeCalls;
   readonly snapshots: Snapshots;
+  /** Returns false if the disk is too full to ask for a compaction (compaction-space.ts). */
+  hasSpace(): Promise<boolean>;
 }
 
 interface Garbage {
@@ -94,14 +99,20 @@ export class Compactor implements ReadSampler {
   /** Compacts a range after the earlier ones, because each occupies one of the few threads that reads and syncs use. */
   compact(range: Span, mode: "skip" | "force" = "skip"): Promise<unknown> {
     this.#lastCompaction = this.#lastCompaction
-      .then(() => (this.#isStopped ? undefined : compactRange(this.#deps.database, range, mode)))
-      .catch((error: unknown) => this.#logFailure(error));
+      .then(() => this.#maybeCompact(range, mode))
+      .catch((error: unknown) => this.#handleFailure(asError(error)));
     return this.#lastCompaction;
   }
 
   stop(): void {
     this.#isStopped = true;
     this.#timer?.cancel();
+  }
+
+  async #maybeCompact(range: Span, mode: "skip" | "force"): Promise<void> {
+    if (this.#isStopped) return;
+    if (await this.#deps.hasSpace()) await compactRange(this.#deps.database, range, mode);
+    else this.#deps.log.warn(notCompacted, { reason: "the disk has too little free space" });
   }
 
   #noteDeletion(key: Uint8Array): void {
@@ -132,7 +143,7 @@ export class Compactor implements ReadSampler {
       .then(() => this.#measureSamples())
       .then(() => this.#compactFound());
     calls.run(
-      round.catch((error: unknown) => this.#logFailure(error)),
+      round.catch((error: unknown) => this.#handleFailure(asError(error))),
       (compactedMs) => {
         this.#timer = undefined;
         this.#wake(Math.min(pauseMsMax, Math.max(periodMs, pauseFactor * (compactedMs ?? 0))));
@@ -197,8 +208,11 @@ export class Compactor implements ReadSampler {
     return clock.now() - startedAt;
   }
 
-  #logFailure(error: unknown): void {
-    this.#deps.log.warn("deleted data could not be compacted", { reason: asError(error).message });
+  #handleFailure(error: Error): void {
+    const { kind, reason } = classifyFailure(error);
+    if (kind !== "damaged") return this.#deps.log.warn(notCompacted, { reason });
+    this.stop();
+    this.#deps.calls.fail(error);
   }
 }
 

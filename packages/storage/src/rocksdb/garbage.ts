@@ -1,7 +1,7 @@
 // Measures the deleted data in a range of RocksDB, and removes it. RocksDB's size estimates include deleted values and
 // tombstones, so whatever a range holds beyond its live pairs is garbage. compactor.ts decides when to look.
 import type RocksDB from "rocksdb-native";
-import { keyAfter } from "./iterator.ts";
+import { keyAfter, unbounded } from "./iterator.ts";
 
 export interface Span {
   readonly start: Uint8Array;
@@ -18,8 +18,6 @@ const liveBytesMax = 2 << 20;
 const deletionBytes = 128;
 /** A few thousand tombstones, which cost a read about as much as all the rest of its request. */
 const garbageBytesMin = 128 << 10;
-/** The binding takes an empty key as no bound. */
-const unbounded = Buffer.alloc(0);
 /** A key beyond all stored ones, for size estimates, which need a bound. */
 const lastKey = Buffer.alloc(64, 0xff);
 /** Values of the binding's `bottommostLevelCompaction`. */

@@ -11,12 +11,14 @@ import { assert } from "@azimuth/foundation/assert.ts";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { default as RocksDB, NativeIterator } from "rocksdb-native";
 import type { EngineIterator, IterateOptions, KeyValue } from "../engine.ts";
-import type { NativeCalls } from "./calls.ts";
+import { asError, type NativeCalls } from "./calls.ts";
 import type { HeldSnapshot, Snapshots } from "./snapshots.ts";
 
 const nativeLifetimeMs = 2000;
 const firstChunkPairs = 32;
 const chunkPairsMax = 512;
+/** The binding takes an empty key as no bound. */
+export const unbounded = Buffer.alloc(0);
 
 export interface ReaderDeps {
   readonly database: RocksDB;
@@ -78,10 +80,13 @@ export class RocksDbIterator implements EngineIterator {
     if (!this.#isBusy) this.#destroyNative();
   }
 
+  #session(): RocksDB {
+    return this.#snapshot?.session ?? this.#deps.database;
+  }
+
   #createNative(): NativeIterator {
     const { reverse = false } = this.#options;
-    const session = this.#snapshot?.session ?? this.#deps.database;
-    const native = session.iterator({ gte: this.#start, lt: this.#end, reverse, capacity: firstChunkPairs });
+    const native = this.#session().iterator({ gte: this.#start, lt: this.#end, reverse, capacity: firstChunkPairs });
     native.push = (pair) => {
       if (pair === null) this.#isExhausted = true;
       else {
@@ -97,6 +102,7 @@ export class RocksDbIterator implements EngineIterator {
   #read(bytesMax: number, done: () => void): void {
     const native = (this.#native ??= this.#createNative());
     const startedAt = this.#deps.clock.now();
+    const seeksBackwards = !this.#isOpen && this.#options.reverse === true;
     const readChunk = (): void => {
       this.#isOpen = true;
       if (this.#isClosed) return done();
@@ -105,12 +111,27 @@ export class RocksDbIterator implements EngineIterator {
         this.#guarded(() => {
           this.#maybeSample(startedAt);
           if (!this.#isExhausted) this.#advance();
-          done();
+          if (seeksBackwards && this.#pairs.length === 0 && !this.#isClosed) this.#repeatSeek(done);
+          else done();
         }),
       );
     };
     if (this.#isOpen) readChunk();
     else native._open(this.#guarded(readChunk));
+  }
+
+  /**
+   * Verifies that a reverse range is really empty. The binding begins with a seek to the range's end, and discards the
+   * error of that seek, so a damaged block there looks like an empty range. A forward iterator reports the error.
+   */
+  #repeatSeek(done: () => void): void {
+    const finish = this.#guarded(done);
+    this.#session()
+      .peek({ gte: this.#end, lt: unbounded, reverse: false })
+      .then(
+        () => finish(null),
+        (error: unknown) => finish(asError(error)),
+      );
   }
 
   #setCapacity(native: NativeIterator, bytesMax: number): void {

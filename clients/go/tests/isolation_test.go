@@ -5,7 +5,9 @@ import (
 	"testing"
 
 	"azimuth-db/azimuthtest"
+	"github.com/aws/aws-sdk-go-v2/aws"
 	"github.com/aws/aws-sdk-go-v2/service/dynamodb"
+	"github.com/aws/aws-sdk-go-v2/service/dynamodb/types"
 )
 
 func TestLaterTestsReuseTheClusterWithoutWritesTablesOrFaults(t *testing.T) {
@@ -21,6 +23,20 @@ func TestLaterTestsReuseTheClusterWithoutWritesTablesOrFaults(t *testing.T) {
 		})
 	}
 	equal(t, len(endpoints), 1)
+}
+
+func TestAFixedTokenIsNewInEachTest(t *testing.T) {
+	update := types.Update{TableName: pages, Key: home, UpdateExpression: increment, ExpressionAttributeValues: one}
+	for range 2 {
+		t.Run("test", func(t *testing.T) {
+			_, db := start(t)
+			_, err := db.TransactWriteItems(ctx, &dynamodb.TransactWriteItemsInput{
+				ClientRequestToken: aws.String("fixed"), TransactItems: []types.TransactWriteItem{{Update: &update}},
+			})
+			equal(t, err, nil)
+			equal(t, visits(t, db), "1")
+		})
+	}
 }
 
 func TestASubtestStartsFromItsParentsData(t *testing.T) {

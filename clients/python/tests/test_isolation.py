@@ -41,6 +41,13 @@ def test_a_test_starts_with_the_data_of_its_fixtures(
 
 
 @twice
+def test_a_fixed_token_is_new_in_each_test(accounts: Any, _run: int) -> None:
+    put = {"Put": {"TableName": "Accounts", "Item": {"id": "own"}}}
+    accounts.meta.client.transact_write_items(ClientRequestToken="fixed", TransactItems=[put])
+    assert ids(accounts) == ["own", "seed"]
+
+
+@twice
 def test_a_deleted_table_of_a_fixture_returns(accounts: Any, _run: int) -> None:
     assert ids(accounts) == ["seed"]
     accounts.delete()

@@ -29,6 +29,12 @@ class IsolationTest {
     cluster.failRequests(Requests.all());
   }
 
+  @RepeatedTest(2)
+  void aFixedTokenIsNewInEachTest() {
+    Visits.count(db, "fixed");
+    assertEquals(2, Visits.read(db));
+  }
+
   @Test
   void resetEmptiesTheTables(Cluster cluster) {
     cluster.reset();

@@ -22,12 +22,17 @@ final class Visits {
 
   /** Counts once, because the SDK repeats the transaction's ClientRequestToken. */
   static void count(DynamoDbClient db) {
+    count(db, null);
+  }
+
+  /** Without a token, the SDK generates one. */
+  static void count(DynamoDbClient db, String token) {
     TransactWriteItem item = TransactWriteItem.builder()
       .update(update ->
         update.tableName("Pages").key(HOME).updateExpression("ADD visits :one").expressionAttributeValues(ONE)
       )
       .build();
-    db.transactWriteItems(request -> request.transactItems(item));
+    db.transactWriteItems(request -> request.transactItems(item).clientRequestToken(token));
   }
 
   /** Counts twice if its response is lost. */

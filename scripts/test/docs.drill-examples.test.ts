@@ -45,7 +45,12 @@ async function judged(file: string): Promise<string> {
   const print = (text: string): void => {
     output += text;
   };
-  const context = { ...terminal, invocation: { folder: historiesFolder }, print };
+  const context = {
+    ...terminal,
+    invocation: { folder: historiesFolder, defaultData: historiesFolder },
+    environment: {},
+    print,
+  };
   await judgeHistory(context as CommandContext, { file, drill: undefined, reports: undefined });
   return output;
 }

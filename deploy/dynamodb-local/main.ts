@@ -1,9 +1,12 @@
 // Runs a single-process cluster for a command line that was written for DynamoDB Local (docs/guides/containers.md).
 // The console takes any free port, because an application on the same network namespace may need 8080.
-import { accessSync, constants, existsSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { accessSync, constants, existsSync, readdirSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { parseCommandLine } from "@azimuth/cli/command-line.ts";
 import { root } from "@azimuth/local-cluster/installation.ts";
+import { removeOwnEntries } from "@azimuth/foundation/disk/real-own-folders.ts";
+import { isClusterDirectory, isVacant } from "@azimuth/local-cluster/directory-claim.ts";
+import { isLockFile } from "@azimuth/local-cluster/directory-lock.ts";
 import { readLastPlan } from "@azimuth/local-cluster/local-files.ts";
 import { resolvePaths } from "@azimuth/local-cluster/resolve-paths.ts";
 import { startSingleProcess } from "@azimuth/local-cluster/single-process/start-single-process.ts";
@@ -51,7 +54,7 @@ function chooseDirectory({ inMemory, dbPath = "." }: LocalOptions, folder: strin
   if (inMemory) {
     if (!isWritable(defaultDirectory)) return undefined;
     // The user may have mounted files of their own there.
-    const isFree = namesIn(defaultDirectory).length === 0 || readLastPlan(defaultDirectory)?.inMemory === true;
+    const isFree = isVacant(defaultDirectory) || readLastPlan(defaultDirectory)?.inMemory === true;
     return isFree ? defaultDirectory : undefined;
   }
   const parent = resolve(folder, dbPath);
@@ -67,7 +70,7 @@ function chooseDirectory({ inMemory, dbPath = "." }: LocalOptions, folder: strin
 
 /** The lock of a start that was killed names a process ID, which the restarted container uses again. */
 function removeLocks(directory: string): void {
-  for (const name of namesIn(directory)) if (/^lock-\d+$/.test(name)) rmSync(join(directory, name));
+  if (isClusterDirectory(directory)) removeOwnEntries(directory, [{ name: /^lock-/, isOwn: isLockFile }]);
 }
 
 function namesIn(folder: string): readonly string[] {

@@ -101,6 +101,7 @@ export const areas: Readonly<Record<AreaName, Area>> = {
     sources: ["packages/cli/", "azimuth.schema.json"],
     tests: [
       ...inside("test/cluster", "declared-tables.", "launcher.", "start-cluster."),
+      "test/own-files/",
       "test/transfer/commands.",
       "test/tracing/explain.",
       ...folders("test/upgrade", "683bcd34", "a6441abb", "fc38cde0"),

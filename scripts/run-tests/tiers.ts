@@ -29,6 +29,7 @@ const toleratesLoad: readonly string[] = [
   "guard",
   "lab",
   "moto",
+  "own-files",
   "python",
   "transfer",
   "upgrade",

@@ -33,12 +33,13 @@ for (const [kind, options] of Object.entries({
   "two regions and strict signatures": { inMemory: true, regions: "us-east-1,us-west-2", strictSignatures: true },
 })) {
   test(`with ${kind}, the ports open after the tables exist and before the start ends`, async (context) => {
-    const directory = mkdtempSync(join(tmpdir(), "azimuth-closed-"));
+    const folder = mkdtempSync(join(tmpdir(), "azimuth-closed-"));
+    const directory = join(folder, "data");
     context.after(async () => {
       await stopLocalCluster(directory);
-      rmSync(directory, { recursive: true });
+      rmSync(folder, { recursive: true });
     });
-    const template = join(directory, "template.json");
+    const template = join(folder, "template.json");
     writeFileSync(template, JSON.stringify({ Resources }));
     let hasEnded = false;
     const starting = startLocalCluster({ ...options, directory, freePorts: true, tables: [template] }).finally(

@@ -66,12 +66,15 @@ const range = /(\d+)-(?:([0-9a-f]{16})-([0-9a-f]{16})|within-key(?:-\d+\.\d+)?)/
 const withinKeyPattern = /^[^/]+\/(\d+)\/(?:changes|items)\/[\d-]+-(\d+)-within-key(?:-(\d+\.\d+))?/;
 /** The names of the objects that contain their range. */
 const boundedPattern = new RegExp(`${withinKeyPattern.source}(?:/whole-\\d+)?$`);
+/** A UUID alone says nothing, because users name their own folders by UUIDs too. */
+const tablePattern =
+  /^([\da-f]{8}-[\da-f]{4}-4[\da-f]{3}-[\da-f]{4}-[\da-f]{12})\/(?:descriptions|\d+\/(?:changes|items))\/\d/;
 const changesPattern = new RegExp(`^[^/]+/(\\d+)/changes/(\\d+)-(\\d+)-(\\d+)-${range}$`);
 const itemsPattern = new RegExp(`^([^/]+/(\\d+)/items/(\\d+)-(\\d+)-${range})/(?:(\\d+)-([0-9a-f]{16})|whole-(\\d+))$`);
 
 /** Returns the UUID of the table that an object belongs to; undefined for any other object in the store. */
 export function tableOfKey(key: string): string | undefined {
-  return /^([0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[0-9a-f]{4}-[0-9a-f]{12})\//.exec(key)?.[1];
+  return tablePattern.exec(key)?.[1];
 }
 
 export function changesKey(table: string, object: ChangesObject): string {

@@ -11,16 +11,17 @@ import { withOwners } from "../src/owners.ts";
 test("only the cluster's own objects are converted, once, and they open only with its key", async () => {
   const random = createSeededRandom("archive");
   const key = random.bytes(32);
-  const objectOf = (table: number): string => `0000000${table}-0000-4000-8000-000000000000/items`;
+  const objectOf = (table: number): string => `0000000${table}-0000-4000-8000-000000000000/0000000002/items/1`;
   const [old, recent, foreign] = [objectOf(1), objectOf(2), objectOf(3)];
   const bucket = createMemoryObjectStore();
   const store = encryptStore(bucket, { keyOf: () => key, isComplete: () => false, random });
   await withOwners(bucket, () => "ours").put(old, utf8("item"));
   await withOwners(store, () => "ours").put(recent, utf8("item"));
   await withOwners(bucket, () => "theirs").put(foreign, utf8("item"));
-  await bucket.put("exports/file", utf8("item"));
+  const photo = "00000004-0000-4000-8000-000000000000/photo.jpg";
+  for (const name of ["exports/file", photo]) await bucket.put(name, utf8("item"));
   assert.deepEqual([await store.encryptArchive("ours"), await store.encryptArchive("ours")], [1, 0]);
-  for (const name of [old, recent, foreign, "exports/file"]) {
+  for (const name of [old, recent, foreign, "exports/file", photo]) {
     assert.equal(fromUtf8((await readWhole(store, name))!), "item");
     assert.equal(Buffer.from((await readWhole(bucket, name))!).includes("item"), name !== old && name !== recent, name);
   }
@@ -34,7 +35,7 @@ test("once the conversion is complete, no unsealed object of a table is read or 
   const [key, bucket, name] = [
     random.bytes(32),
     createMemoryObjectStore(),
-    "00000001-0000-4000-8000-000000000000/items",
+    "00000001-0000-4000-8000-000000000000/0000000002/items/1",
   ];
   let isComplete = false;
   const store = encryptStore(bucket, { keyOf: () => key, isComplete: () => isComplete, random });

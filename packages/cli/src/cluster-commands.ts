@@ -1,6 +1,5 @@
 // Runs `azimuth start`, `stop`, `reset` and `env` on the local cluster and prints the results. `npm start`, `npm run
 // stop` and `npm run reset` are the first three. Every command that is printed can be pasted as it is.
-import { existsSync, readdirSync } from "node:fs";
 import { authorityFile } from "@azimuth/foundation/tls/real-tls-folder.ts";
 import { makeLogin } from "@azimuth/foundation/tls/real-login.ts";
 import { collectStatus } from "@azimuth/operator/collect-status.ts";
@@ -15,13 +14,13 @@ import { generatedGuestLogin, machineAddresses, sharingText } from "./cluster/sh
 import { isInCompose, remoteService } from "./find-service.ts";
 import { evaluationLine, type Shell } from "./shell.ts";
 import { resolvePaths } from "@azimuth/local-cluster/resolve-paths.ts";
+import { isClusterDirectory, isVacant } from "@azimuth/local-cluster/directory-claim.ts";
+import { deleteLocalCluster, hasArchives } from "@azimuth/local-cluster/directory-layout.ts";
 import { fetchJsonOf } from "@azimuth/local-cluster/local-agent.ts";
 import { keyFileOf } from "@azimuth/local-cluster/local-key.ts";
 import { startLocalCluster, stopLocalCluster, type StartedCluster } from "@azimuth/local-cluster/local-cluster.ts";
 import {
   credentialsFile,
-  deleteLocalCluster,
-  hasArchives,
   readCredentials,
   readLastPlan,
   readLocalCluster,
@@ -55,6 +54,7 @@ export type ClusterCommand = { readonly data: string | undefined } & (
 );
 
 const statusMs = 1_000;
+const keptNamesMax = 5;
 
 /** Returns the exit code. */
 export async function runClusterCommand(context: CommandContext, command: ClusterCommand): Promise<number> {
@@ -249,10 +249,8 @@ async function reset(context: CommandContext, directory: string, yes: boolean): 
     context.print(`${message}\n`);
     return code;
   };
-  if (!existsSync(directory)) return say("There is nothing to delete.", 0);
-  if (readLastPlan(directory) === undefined && readdirSync(directory).length > 0) {
-    return say(`${directory} is not a cluster's directory, so it is left alone.`, 1);
-  }
+  if (isVacant(directory)) return say("There is nothing to delete.", 0);
+  if (!isClusterDirectory(directory)) return say(`${directory} is not a cluster's directory, so it is left alone.`, 1);
   const archived = hasArchives(directory);
   const plan = readLastPlan(directory);
   const bucket = plan && savedOptions(plan).archive;
@@ -268,6 +266,9 @@ async function reset(context: CommandContext, directory: string, yes: boolean): 
   }
   await stopLocalCluster(directory);
   const others = deleteLocalCluster(directory);
-  const rest = others.length === 0 ? "" : ` Unrelated files were kept: ${others.join(", ")}.`;
-  return say(`Deleted ${directory}: tables, items, ${archived ? "backups, " : ""}credentials and logs.${rest}`, 0);
+  const deleted = `${directory}: tables, items, ${archived ? "backups, " : ""}credentials and logs.`;
+  if (others.length === 0) return say(`Deleted ${deleted}`, 0);
+  const more = others.length > keptNamesMax ? ` and ${others.length - keptNamesMax} more` : "";
+  const kept = `${others.slice(0, keptNamesMax).join(", ")}${more}`;
+  return say(`Deleted the cluster in ${deleted} Your other files were kept: ${kept}.`, 0);
 }

@@ -2,6 +2,7 @@
 // data directory, and the spelling of commands (`npx azimuth`, `npm start`) that works when pasted there.
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { delimiter, dirname, isAbsolute, join, relative, resolve } from "node:path";
+import { defaultDirectoryIn } from "@azimuth/local-cluster/directory-claim.ts";
 import { detectShell, quoteWord, type Shell } from "./shell.ts";
 
 export interface Invocation {
@@ -43,7 +44,7 @@ export function findInvocation(place: Place): Invocation {
     (environment["npm_lifecycle_event"] ?? "") in npmScripts;
   // npm changes to the project's folder before it runs a script, and passes the original one in INIT_CWD.
   const folder = (isNpmScript ? environment["INIT_CWD"] : undefined) ?? place.workingDirectory;
-  const defaultData = join(isCheckout ? root : folder, "data");
+  const defaultData = defaultDirectoryIn(isCheckout ? root : folder);
   const isInside = isCheckout && !relative(root, folder).startsWith("..") && !isAbsolute(relative(root, folder));
   const shell = detectShell(place.platform ?? process.platform, environment);
   const command =

@@ -3,10 +3,11 @@
 // process creates the file with the next number, which only one process can, and checks that no higher one has
 // appeared. The same works when the holder has died, so a lock is never taken from a process that has just got it.
 import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
+import { startOfFile } from "@azimuth/foundation/disk/real-own-folders.ts";
 import { makeFolders } from "@azimuth/foundation/real-folders.ts";
-import { commandLineOf } from "./orphans.ts";
+import { commandLineOf } from "./command-lines.ts";
 
 const pollMs = 50;
 /** A lock file that stays empty for longer was left by a process that died before it wrote its ID. */
@@ -28,6 +29,11 @@ export async function lockDirectory(directory: string, waiting: (pid: number) =>
     notified ||= holder !== "";
     await wait(pollMs);
   }
+}
+
+/** Returns whether the file has the name and the content of a lock. `release` overwrites only its first bytes. */
+export function isLockFile(path: string): boolean {
+  return /^lock-\d+$/.test(basename(path)) && /^(free|\d+ |$)/.test(startOfFile(path) ?? "-");
 }
 
 function lockFile(directory: string, number: number): string {

@@ -18,6 +18,8 @@ import { ensureAuthority, removeEmptyAuthority } from "@azimuth/foundation/tls/r
 import { instanceWithAuthority } from "@azimuth/foundation/tls/tls-flags.ts";
 import { awaitEndpoints, awaitService, type AwaitOptions } from "./await-service.ts";
 import { createDeclaredTables, forgetDeclaredTables, readDeclaredTables } from "./declared-tables.ts";
+import { claimDirectory, isClusterDirectory, isVacant } from "./directory-claim.ts";
+import { forgetInMemoryData, forgetPids } from "./directory-layout.ts";
 import { lockDirectory } from "./directory-lock.ts";
 import { keyFileOf, nodeFolders, rejectEncryptionInMemory, settleKeyOfStart } from "./local-key.ts";
 import { root } from "./installation.ts";
@@ -25,10 +27,7 @@ import { killOrphans } from "./orphans.ts";
 import { lenientTableWarnings, withLeniencyAdvice } from "./lenient-tables.ts";
 import { agentReport, allProcesses, askAgent, fetchJsonOf, spawnAgent } from "./local-agent.ts";
 import {
-  forgetInMemoryData,
-  forgetPids,
   hasEmptyPlan,
-  makeDirectory,
   readLastPlan,
   readLocalCluster,
   tlsFolder,
@@ -144,7 +143,7 @@ async function openEndpoints(directory: string, { cluster, credentials }: Starte
 async function startOrRepair(options: StartOptions): Promise<StartedCluster> {
   const { directory } = options;
   try {
-    makeDirectory(directory);
+    claimDirectory(directory);
     const release = await lockDirectory(directory, (pid) =>
       options.notify?.(`Another command (process ${pid}) is using ${directory}; waiting for it.`),
     );
@@ -290,9 +289,9 @@ async function checkRocksDb(): Promise<void> {
 async function launch(cluster: LocalCluster, options: StartOptions): Promise<Service> {
   const { directory } = options;
   const rootKey = rootKeyIn(process.env);
+  ensureAuthority(tlsFolder(directory));
   writeLocalCluster(directory, cluster);
   if (options.tables?.length) writeFileSync(startingFile(directory), "");
-  ensureAuthority(tlsFolder(directory));
   const logs = new StartLogs(directory, [agentName, ...processNamesOf(cluster)]);
   const embedded = await options.embed?.(cluster).catch(({ message }: Error) => {
     throw new ProcessEnded("The agent did not start", logs.path(agentName), message);
@@ -390,7 +389,7 @@ export async function stopLocalCluster(directory: string): Promise<readonly stri
     const runs = cluster !== undefined && (await agentReport(fetchJson, cluster)) !== undefined;
     return runs ? shutDown(fetchJson, cluster) : undefined;
   };
-  if (!existsSync(directory)) return undefined;
+  if (isVacant(directory) || !isClusterDirectory(directory)) return undefined;
   const stopped = await stop();
   if (stopped !== undefined) return stopped;
   // A start may be in progress whose agent does not respond yet.

@@ -1,25 +1,40 @@
 // Reads and writes the files of a local cluster's directory: cluster.json (the processes and ports of the last start,
 // called its plan), credentials (an AWS shared-credentials file, readable by its owner only), pids, and logs.
-import { chmodSync, existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  existsSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  truncateSync,
+  writeFileSync,
+} from "node:fs";
 import { join, resolve } from "node:path";
 import { replaceDurably, writeDurably } from "@azimuth/foundation/disk/real-durability.ts";
+import { entryAt, makeRecordsFolder, recordsFolderName } from "@azimuth/foundation/disk/real-own-files.ts";
+import { startOfFile } from "@azimuth/foundation/disk/real-own-folders.ts";
 import { keepToOwner, makeFolders } from "@azimuth/foundation/real-folders.ts";
-import { declaredTablesFile } from "@azimuth/harness/tables/create-tables.ts";
 import { regionNamesOf } from "@azimuth/operator/regions/region-sources.ts";
 import { identityOf, isCopy } from "./directory-identity.ts";
-import { archiveFolder, archivePath, startingFile, type LocalCluster } from "./local-plan.ts";
+import { addIgnoreFile, ignoresAll, isOwnIgnoreFile } from "./ignore-files.ts";
+import { archivePath, type LocalCluster } from "./local-plan.ts";
 
 export interface Credentials {
   readonly accessKeyId: string;
   readonly secretAccessKey: string;
 }
 
-const ignoreAll = "# Made by Azimuth: the data of a local cluster, with its secret key.\n*\n";
+const credentialsText = /^(\[default\]\naws_access_key_id = \S+\naws_secret_access_key = \S+\n)?$/;
+/** The place of the credentials if the usual one has a file of the user's, or if Git would not ignore it. */
+const hiddenCredentials = join(recordsFolderName, "credentials");
 
 const clusterFile = (directory: string): string => join(directory, "cluster.json");
 
 export function credentialsFile(directory: string): string {
-  return join(directory, "credentials");
+  return join(directory, existsSync(join(directory, hiddenCredentials)) ? hiddenCredentials : "credentials");
 }
 
 export function tlsFolder(directory: string): string {
@@ -40,7 +55,9 @@ export function readLastPlan(directory: string): LocalCluster | undefined {
   if (!existsSync(clusterFile(directory))) return undefined;
   try {
     const cluster = JSON.parse(readFileSync(clusterFile(directory), "utf8")) as LocalCluster;
-    return cluster.version === 1 ? cluster : undefined;
+    return cluster.version === 1 && Array.isArray(cluster.processes) && cluster.ports !== undefined
+      ? cluster
+      : undefined;
   } catch {
     return undefined;
   }
@@ -51,18 +68,9 @@ export function hasEmptyPlan(directory: string): boolean {
   return statSync(clusterFile(directory), { throwIfNoEntry: false })?.size === 0;
 }
 
-/**
- * Creates the directory with a .gitignore that covers all of it, because it will hold a secret key, often inside a
- * user's project.
- */
-export function makeDirectory(directory: string): void {
-  if (existsSync(directory)) return;
-  makeFolders(directory);
-  writeDurably(join(directory, ".gitignore"), ignoreAll);
-}
-
 export function writeLocalCluster(directory: string, cluster: LocalCluster): void {
   makeFolders(join(directory, "logs"));
+  keepKeysFromGit(directory, cluster);
   for (const region of ["", ...regionNamesOf(cluster).slice(1)]) {
     makeFolders(archivePath(directory, region));
     keepToOwner(archivePath(directory, region));
@@ -71,12 +79,56 @@ export function writeLocalCluster(directory: string, cluster: LocalCluster): voi
   replaceDurably(clusterFile(directory), `${JSON.stringify(plan, undefined, 2)}\n`);
 }
 
+/** This runs before the plan changes, because the last one shows whose the file `credentials` is. */
+function keepKeysFromGit(directory: string, { auth, inMemory, nodes, regionAgents = [] }: LocalCluster): void {
+  const isCovered = addIgnoreFile(directory, "own");
+  if (auth || hasOwnCredentials(directory)) placeCredentials(directory);
+  if (isCovered) return;
+  if (existsSync(join(tlsFolder(directory), "authority-key.pem"))) addIgnoreFile(tlsFolder(directory), "all");
+  const stored = inMemory === true ? [] : [...nodes, ...regionAgents.flatMap((agent) => agent.processes)];
+  for (const { name } of stored.filter((each) => /\bnode-\d+$/.test(each.name))) {
+    makeFolders(join(directory, name));
+    addIgnoreFile(join(directory, name), "all");
+  }
+}
+
 export function writeCredentials(directory: string, { accessKeyId, secretAccessKey }: Credentials): void {
   const text = `[default]\naws_access_key_id = ${accessKeyId}\naws_secret_access_key = ${secretAccessKey}\n`;
-  const path = credentialsFile(directory);
+  const path = placeCredentials(directory);
   // The file is not replaced, because a container may have mounted it.
   writeDurably(path, text, { mode: 0o600 });
   chmodSync(path, 0o600);
+}
+
+/** Returns the path for the credentials. The usual one becomes a link to it, if the cluster may change that. */
+function placeCredentials(directory: string): string {
+  const [usual, hidden] = [join(directory, "credentials"), join(directory, hiddenCredentials)];
+  const isFree = entryAt(usual) === undefined || hasOwnCredentials(directory);
+  if (isFree && !existsSync(hidden) && isOwnIgnoreFile(join(directory, ".gitignore"))) return usual;
+  makeRecordsFolder(directory);
+  if (!existsSync(hidden)) writeDurably(hidden, (isFree && startOfFile(usual)) || "", { mode: 0o600 });
+  if (!isFree) return hidden;
+  rmSync(usual, { force: true });
+  try {
+    symlinkSync(hiddenCredentials, usual);
+  } catch {
+    // Windows needs a privilege for that. A start prints the path of the file.
+  }
+  return hidden;
+}
+
+/** A user's own file can have the same form. Up to 0.8, only a start with authentication replaced such a file. */
+function hasOwnCredentials(directory: string): boolean {
+  const path = join(directory, "credentials");
+  if (entryAt(path)?.isSymbolicLink() === true) return readlinkSync(path) === hiddenCredentials;
+  const isWritten = ignoresAll(directory) || readLastPlan(directory)?.auth === true;
+  return isWritten && !existsSync(join(directory, hiddenCredentials)) && credentialsText.test(startOfFile(path) ?? "-");
+}
+
+/** The hidden file is only emptied, because it shows that the usual one is the user's. */
+export function removeCredentials(directory: string): void {
+  if (hasOwnCredentials(directory)) rmSync(join(directory, "credentials"));
+  if (existsSync(join(directory, hiddenCredentials))) truncateSync(join(directory, hiddenCredentials));
 }
 
 export function readCredentials(directory: string): Credentials | undefined {
@@ -102,45 +154,11 @@ export function recordedPids(directory: string): readonly { readonly name: strin
     .filter(({ pid }) => Number.isInteger(pid) && pid > 1);
 }
 
-export function forgetPids(directory: string): void {
-  rmSync(join(directory, "pids"), { recursive: true, force: true });
-}
-
 /** Returns the folders of the further regions of the last start. */
 export function regionFolders(directory: string): readonly string[] {
   return regionNamesOf(readLastPlan(directory) ?? {})
     .slice(1)
     .map((region) => join(directory, region));
-}
-
-/** Deletes what is left on disk of the data of an in-memory cluster that has stopped. */
-export function forgetInMemoryData(directory: string): void {
-  for (const path of [join(directory, archiveFolder), credentialsFile(directory), ...regionFolders(directory)]) {
-    rmSync(path, { recursive: true, force: true });
-  }
-}
-
-/** Returns whether the archive folder holds backups or data for point-in-time recovery. */
-export function hasArchives(directory: string): boolean {
-  const folder = join(directory, archiveFolder);
-  return existsSync(folder) && readdirSync(folder).some((name) => !name.startsWith("."));
-}
-
-/** Deletes the cluster's files, and the directory if it is then empty. Returns the names of any other files. */
-export function deleteLocalCluster(directory: string): readonly string[] {
-  const isOurs = (name: string): boolean =>
-    /^((cluster\.json|key-reference)(\.new)?|credentials|tls(\.new-\w+)?|pids|logs|archive|node-\d+|lock-\d+)$/.test(
-      name,
-    ) ||
-    name === declaredTablesFile ||
-    join(directory, name) === startingFile(directory);
-  for (const folder of regionFolders(directory)) rmSync(folder, { recursive: true, force: true });
-  for (const name of readdirSync(directory).filter(isOurs)) rmSync(join(directory, name), { recursive: true });
-  const ignoring = join(directory, ".gitignore");
-  if (existsSync(ignoring) && readFileSync(ignoring, "utf8") === ignoreAll) rmSync(ignoring);
-  const others = readdirSync(directory);
-  if (others.length === 0) rmSync(directory, { recursive: true });
-  return others;
 }
 
 /** Returns the last lines of a process's log. */

@@ -2,12 +2,13 @@
 // cluster's ports and data directories, so `azimuth start` and `azimuth stop` kill them first when no agent responds
 // (local-cluster.ts). The system may have reused a recorded process ID, so a process is killed only if it has the
 // command line with which it was started.
-import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
+import { commandLineOf } from "./command-lines.ts";
 import { agentName, type LocalCluster } from "./local-plan.ts";
-import { forgetPids, recordedPids } from "./local-files.ts";
+import { forgetPids } from "./directory-layout.ts";
+import { recordedPids } from "./local-files.ts";
 
 const pollMs = 10;
 
@@ -39,17 +40,4 @@ function holdsPorts(pid: number): boolean {
   } catch {
     return false;
   }
-}
-
-/** Returns the command line of a process, or "" if it does not exist or is a zombie. */
-export function commandLineOf(pid: number): string {
-  const path = `/proc/${pid}/cmdline`;
-  if (existsSync("/proc/self/cmdline")) return existsSync(path) ? readFileSync(path, "utf8").split("\0").join(" ") : "";
-  const query = `(Get-CimInstance Win32_Process -Filter 'ProcessId=${pid}').CommandLine`;
-  const [command, ...words] =
-    process.platform === "win32"
-      ? ["powershell.exe", "-NoProfile", "-Command", query]
-      : ["ps", "-ww", "-o", "command=", "-p", String(pid)];
-  // Windows puts quotes around arguments that contain spaces.
-  return (spawnSync(command, words, { encoding: "utf8", windowsHide: true }).stdout ?? "").replaceAll('"', "");
 }

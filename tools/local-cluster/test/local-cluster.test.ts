@@ -39,7 +39,7 @@ for (const flag of ["--http", "--listen"].filter((name) => process.argv.includes
 
 function setUp(context: TestContext, programs: Readonly<Record<string, string>> = {}) {
   const directory = mkdtempSync(join(tmpdir(), "azimuth-local-"));
-  const sources = join(directory, "sources");
+  const sources = mkdtempSync(join(tmpdir(), "azimuth-sources-"));
   for (const service of ["storage-node", "request-router", "console"]) {
     mkdirSync(join(sources, "services", service, "src"), { recursive: true });
     writeFileSync(join(sources, "services", service, "src", "main.ts"), programs[service] ?? dummy);
@@ -47,7 +47,7 @@ function setUp(context: TestContext, programs: Readonly<Record<string, string>> 
   writeFileSync(join(sources, "package.json"), '{ "type": "module" }');
   context.after(async () => {
     await stopLocalCluster(directory);
-    rmSync(directory, { recursive: true });
+    for (const folder of [directory, sources]) rmSync(folder, { recursive: true });
   });
   return { directory, sources, freePorts: true, restart: "never" as const };
 }
@@ -290,8 +290,7 @@ test("a directory that cannot hold a cluster is rejected with one sentence", asy
 test("each command immediately reports a directory that cannot be written", linuxOnly, () => {
   for (const [directory, ...words] of [
     ["/proc/azimuth/data", "start"],
-    ["/proc", "start"],
-    ["/proc", "stop"],
+    ["/proc/data", "serve"],
   ] as const) {
     const { status, stderr } = azimuth(directory, ...words);
     assert.equal(

@@ -7,7 +7,10 @@ import type { Argument, FlagValues } from "../parser/definition.ts";
 import type { Where } from "../where.ts";
 
 export const dataFlag = {
-  data: { value: "DIR", description: "The data directory of the local cluster (default: ./data)" },
+  data: {
+    value: "DIR",
+    description: "The data directory of the local cluster (default: ./data, or ./azimuth-data if that has other files)",
+  },
 } as const;
 
 export const whereFlags = {

@@ -1,12 +1,13 @@
 // Runs `azimuth add-node` on the local cluster: adds the node to the plan (cluster.json, the list of processes), has
 // the host agent (their supervisor) start it, and reports how replicas move to it. A node that fails to start is
 // removed from the plan again.
-import { existsSync, readdirSync, rmSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import type { ProcessesReply } from "@azimuth/operator/agent-commands.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";
 import { stringAt } from "@azimuth/operator/json-fields.ts";
 import { imbalanceMin } from "@azimuth/placement/rebalance.ts";
+import { removeNodeFolder } from "@azimuth/local-cluster/directory-layout.ts";
 import { lockDirectory } from "@azimuth/local-cluster/directory-lock.ts";
 import { readLocalCluster, writeLocalCluster } from "@azimuth/local-cluster/local-files.ts";
 import type { LocalCluster } from "@azimuth/local-cluster/local-plan.ts";
@@ -78,8 +79,7 @@ export async function startNode(deps: PlanDeps, cluster: LocalCluster, zone: str
     if (started?.state === "running" && started.starts === 1) return name;
     writeLocalCluster(directory, cluster);
     await reload(deps, cluster);
-    const data = join(directory, name);
-    if (existsSync(data)) rmSync(data, { recursive: true });
+    removeNodeFolder(join(directory, name));
     throw logs.failure(name, started?.lastExit ?? "");
   } finally {
     release();

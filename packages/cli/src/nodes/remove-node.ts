@@ -2,11 +2,11 @@
 // partitions), which is rejected while it holds replicas. Only then is its process stopped and removed from the plan
 // (cluster.json, the list of local processes). So the command can be repeated after an interruption at any point: a
 // node that is in the plan but not in the map is just stopped.
-import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import { listAt } from "@azimuth/operator/json-fields.ts";
 import type { Member } from "@azimuth/operator/members.ts";
+import { removeNodeFolder } from "@azimuth/local-cluster/directory-layout.ts";
 import { writeLocalCluster } from "@azimuth/local-cluster/local-files.ts";
 import type { LocalCluster } from "@azimuth/local-cluster/local-plan.ts";
 import { errorOf, type NodeManager } from "../cluster/cluster-client.ts";
@@ -30,7 +30,7 @@ export async function removeNode(deps: LocalDeps, manager: NodeManager, name: st
     const isEmpty = await confirmEmpty(deps, node);
     await stopNode(deps, cluster, name);
     const data = join(directory, name);
-    if (isEmpty && existsSync(data)) rmSync(data, { recursive: true });
+    if (isEmpty) removeNodeFolder(data);
     const dataNote = isEmpty
       ? "its data folder is deleted"
       : `${data} is kept, because the node did not confirm that it is empty`;

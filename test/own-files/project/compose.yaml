@@ -1,0 +1,4 @@
+services:
+  api:
+    build: .
+    ports: ["3000:3000"]

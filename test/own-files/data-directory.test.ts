@@ -83,7 +83,7 @@ test("a prepared folder is taken and ignored by Git, and a node's other disk is 
 });
 
 for (const hasIgnoreFile of [false, true]) {
-  test(`an adopted folder ${hasIgnoreFile ? "with" : "without"} a .gitignore opens, hides its keys, and keeps the project's files`, async (context) => {
+  test(`an adopted folder ${hasIgnoreFile ? "with" : "without"} a .gitignore hides its keys, and keeps other files`, async (context) => {
     const project = openProject(context);
     await adopt(project);
     if (hasIgnoreFile) project.plant("data/.gitignore", "file", "*.tmp\n");

@@ -17,8 +17,9 @@ export interface AwaitDeps {
 const serviceMsMax = 60_000;
 /** A router gives up on a request after five seconds. */
 const requestsMsMax = 6_000;
-/** A replica that is cut off never catches up, and neither does an index while an application keeps writing. */
-const replicasMsMax = 3_000;
+/** A replica may never catch up during a fault, and neither may an index while an application keeps writing. */
+const explainedLagMsMax = 3_000;
+const replicasMsMax = 30_000;
 /** An election takes about a second, if a quorum runs. */
 const electionMsMax = 3_000;
 const replicationMsMax = 30_000;
@@ -64,12 +65,22 @@ export async function awaitRequests({ clock, fetchJson }: AwaitDeps, sources: Re
 
 /**
  * Waits until the global indexes and then all replicas that respond have applied the writes so far. System tables,
- * whose names begin with "$", are ignored. An index is named "TABLE/INDEX".
+ * whose names begin with "$", are ignored. An index is named "TABLE/INDEX". Throws if one stays behind, unless a fault
+ * or an application's writes explain that.
  */
-export async function awaitReplicas({ clock, status }: AwaitDeps): Promise<void> {
+export async function awaitReplicas(
+  { clock, status }: Pick<AwaitDeps, "clock" | "status">,
+  hasFaults: () => Promise<boolean>,
+): Promise<void> {
+  const patientUntil = clock.now() + explainedLagMsMax;
   let isDelivered = false;
+  let isWritten = false;
+  let lastBacklog = Infinity;
+  let waitingFor = "the indexes have not been read";
   let commitByGroup: ReadonlyMap<string, number> | undefined;
-  await poll(clock, replicasMsMax, async () => {
+  const isDone = await poll(clock, replicasMsMax, async () => {
+    const isLate = clock.now() >= patientUntil;
+    if (isLate && (await hasFaults())) return true;
     const current = await status();
     const partitions = (current.regions ?? [current])
       .flatMap((region, at) => region.partitions.map((one) => ({ ...one, group: `${at}/${one.group}` })))
@@ -77,15 +88,26 @@ export async function awaitReplicas({ clock, status }: AwaitDeps): Promise<void>
     // Nodes respond at different times, so only the next status is sure to have the last commit of each index.
     const hasIndexes = partitions.some(({ table }) => table?.includes("/"));
     if (hasIndexes && !isDelivered) {
-      isDelivered = partitions.every(({ indexBacklog = 0 }) => indexBacklog === 0);
+      const backlog = partitions.reduce((sum, { indexBacklog = 0 }) => sum + indexBacklog, 0);
+      isWritten ||= backlog > lastBacklog;
+      lastBacklog = backlog;
+      isDelivered = backlog === 0 || (isLate && isWritten);
+      if (!isDelivered)
+        waitingFor = `an index of ${partitions.find(({ indexBacklog }) => indexBacklog)?.table} is behind`;
       return undefined;
     }
     const goals = (commitByGroup ??= new Map(partitions.map(({ group, commit }) => [group, commit])));
-    return (
-      partitions.every(({ group, replicas }) => replicas.every(({ applied }) => applied >= (goals.get(group) ?? 0))) ||
-      undefined
+    const behind = partitions.find(({ group, replicas }) =>
+      replicas.some(({ applied }) => applied < (goals.get(group) ?? 0)),
     );
+    if (behind !== undefined) waitingFor = `a replica of ${behind.table} is behind`;
+    return behind === undefined || undefined;
   });
+  if (isDone === true) return;
+  throw new ControlError(
+    503,
+    `Reads may still return the earlier items after ${replicasMsMax / 1000} s: ${waitingFor}.`,
+  );
 }
 
 /** Waits until the eventually consistent global tables have no unsent changes. Throws if a fault prevents that. */

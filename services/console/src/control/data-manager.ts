@@ -4,7 +4,13 @@ import { restoreDeclaredTables } from "@azimuth/harness/tables/create-tables.ts"
 import type { TableSetup } from "@azimuth/harness/tables/table-setup.ts";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import { regionNamesOf } from "@azimuth/operator/regions/region-sources.ts";
-import { endFaults, type FaultSources, type HealedReply } from "@azimuth/operator/send-fault.ts";
+import {
+  endFaults,
+  listFaults,
+  type FaultSources,
+  type FaultsReply,
+  type HealedReply,
+} from "@azimuth/operator/send-fault.ts";
 import type { Service } from "@azimuth/operator/signed-client.ts";
 import { awaitReplicas, awaitRequests, awaitService } from "./await-cluster.ts";
 import { ClusterData, type SavedData } from "./cluster-data.ts";
@@ -89,7 +95,7 @@ export class DataManager {
         const client = openForDeclaredTables(deps, await this.#service(status));
         await restoreDeclaredTables(declared, client.send, client);
       }
-      if (declared.length > 0 || (action !== "drop" && tables.length > 0)) await awaitReplicas(deps);
+      if (declared.length > 0 || (action !== "drop" && tables.length > 0)) await this.#awaitReplicas();
       return { tables: action === "keep" ? [] : tables, items, faults };
     });
   }
@@ -127,7 +133,7 @@ export class DataManager {
       const [data] = await Promise.all([this.#open(), awaitRequests(this.#deps, this.#sources)]);
       await data.restore(saved);
       await forgetClientTokens(this.#deps, this.#sources);
-      await awaitReplicas(this.#deps);
+      await this.#awaitReplicas();
       return summary;
     });
   }
@@ -136,6 +142,13 @@ export class DataManager {
     const { summary } = this.#find(body);
     this.#snapshotByName.delete(summary.name);
     return summary;
+  }
+
+  #awaitReplicas(): Promise<void> {
+    return awaitReplicas(this.#deps, async () => {
+      const { faults } = (await listFaults(this.#deps, this.#sources)).body as FaultsReply;
+      return faults.length > 0;
+    });
   }
 
   #find(body: unknown): Snapshot {

@@ -75,6 +75,31 @@ test("metrics combine all routers, survive restarts, and are stored only after t
   for (const router of routers) assert.equal(await unitsSince(cluster, router, start), 11, `${router} after a restart`);
 });
 
+test("a router that shuts down stores its unfinished minute, and waits only briefly without a quorum", async () => {
+  const cluster = await startSmallCluster(undefined, { routers: 2 });
+  const { world } = cluster;
+  const shutDown = async (router: string): Promise<void> => {
+    const life = world.routers.get(router)!.life!;
+    await within(
+      world,
+      1500,
+      new Promise<void>((resolve) => life.clock.run(() => life.router.stop(resolve))),
+      "no exit",
+    );
+    world.crashRouter(router);
+  };
+  await ask(cluster, "router-1", "ListMetrics", {});
+  await world.advance(world.time.now() + minuteMs - (world.wallNow() % minuteMs) + 5000);
+  const start = world.wallNow() - minuteMs;
+  const before = await unitsSince(cluster, "router-2", start);
+  await write(cluster, "router-1", 7);
+  await shutDown("router-1");
+  assert.equal(await unitsSince(cluster, "router-2", start), before + 7);
+  await write(cluster, "router-2", 1);
+  for (const node of ["node-1", "node-2"]) world.crashNode(node);
+  await shutDown("router-2");
+});
+
 test("a report of Contributor Insights names a key by its values, as CloudWatch does", async () => {
   const cluster = await startSmallCluster(undefined, { routers: 1 });
   const input = { TableName: "things", ContributorInsightsAction: "ENABLE" };

@@ -14,7 +14,8 @@ import { cborCall, graniteJsonCall } from "./protocols.ts";
 const queryApi = { version: "2010-08-01", namespace: "http://monitoring.amazonaws.com/doc/2010-08-01/" };
 
 export function createCloudWatch(deps: ClusterMetricsDeps): AwsService {
-  return cloudWatchApi(openClusterMetrics({ ...deps, random: deps.random.split("metrics") }));
+  const opened = openClusterMetrics({ ...deps, random: deps.random.split("metrics") });
+  return { ...cloudWatchApi(opened), beforeStop: () => opened.metrics.storeAll() };
 }
 
 export function cloudWatchApi({ clock, metrics, alarms, insights }: ClusterMetrics): AwsService {

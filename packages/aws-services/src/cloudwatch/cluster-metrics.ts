@@ -24,7 +24,7 @@ export interface ClusterMetrics {
   readonly insights: InsightDeps;
 }
 
-export function openClusterMetrics(deps: ClusterMetricsDeps): ClusterMetrics {
+export function openClusterMetrics(deps: ClusterMetricsDeps): ClusterMetrics & { readonly metrics: StoredSeries } {
   const { clock, region, accountId, series } = deps;
   const table = new MetricsTable({ ...deps, parseContext: { region, accountId } });
   const metrics = new StoredSeries({ ...deps, table });

@@ -1,7 +1,7 @@
 // The metrics of the whole cluster: this router's from memory, merged with those that all routers have stored in the
 // table $metrics. Once that table exists, each router stores every completed minute, starting with the last three
-// hours. They expire after fifteen days, like CloudWatch's one-minute data. The last minute before a router exits is
-// lost.
+// hours. They expire after fifteen days, like CloudWatch's one-minute data. A router that shuts down also stores
+// the unfinished minute, which a crash loses.
 import { logJobFailure } from "@azimuth/consumers/job-failure.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
@@ -24,6 +24,8 @@ const retentionSeconds = 15 * 86_400;
 /** The maximum characters of samples in one item, which is limited to 400 KB. */
 const charactersMax = 300_000;
 const hoursAtOnce = 8;
+/** How long a shutdown waits for the last minute to be stored, which needs a quorum. */
+const lastStoreMsMax = 1000;
 
 /** A sample as it is stored. `spread` is its histogram. */
 type Packed = readonly [sum: number, count: number, minimum: number, maximum: number, spread?: readonly number[]];
@@ -47,19 +49,36 @@ export class StoredSeries {
 
   /** Stores the completed minutes not yet stored, if the table exists. A failure is retried a minute later. */
   async store(): Promise<void> {
-    const { series, table, log } = this.#deps;
+    const { series, table } = this.#deps;
     if (this.#isStoring || table.table === undefined) return;
     this.#isStoring = true;
+    await this.#storeUntil(series.present - 1);
+    this.#isStoring = false;
+  }
+
+  /** Stores the unfinished minute too, for a router that is about to exit. */
+  storeAll(): Promise<void> | undefined {
+    const { clock, series, table } = this.#deps;
+    if (table.table === undefined) return undefined;
+    return new Promise((resolve) => {
+      const timer = clock.after(lastStoreMsMax, resolve);
+      void this.#storeUntil(series.present).then(() => {
+        timer.cancel();
+        resolve();
+      });
+    });
+  }
+
+  async #storeUntil(last: number): Promise<void> {
+    const { series, log } = this.#deps;
     try {
-      const minutes = series.minutes(this.#storedUntil + 1, series.present - 1);
+      const minutes = series.minutes(this.#storedUntil + 1, last);
       for (const [minute, samples] of [...minutes].toSorted(([left], [right]) => left - right)) {
         await this.#write(minute, samples);
         this.#storedUntil = minute;
       }
     } catch (error) {
       logJobFailure(log, error, { source: "metrics", warning: "metrics could not be stored" });
-    } finally {
-      this.#isStoring = false;
     }
   }
 

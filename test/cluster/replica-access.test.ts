@@ -86,3 +86,36 @@ test("a restore from another region is subject to the policy of its source", asy
   await root.putResourcePolicy({ ResourceArn: TableArn, Policy: JSON.stringify({ Version: "2012-10-17", Statement }) });
   await assert.rejects(restore("refused"), { name: "AccessDeniedException", message: /us-east-1:\d+:table\/source/ });
 });
+
+test("a restore from another region is subject to the policy of its source's key", async () => {
+  const kms = new KMS(options);
+  const { KeyId, Arn } = (await kms.createKey({})).KeyMetadata!;
+  const SSESpecification = { Enabled: true, SSEType: "KMS", KMSMasterKeyId: KeyId };
+  const { TableArn: SourceTableArn } = (await createTable("keyed", { SSESpecification })).TableDescription!;
+  const PointInTimeRecoverySpecification = { PointInTimeRecoveryEnabled: true };
+  await root.updateContinuousBackups({ TableName: "keyed", PointInTimeRecoverySpecification });
+  const { BackupArn } = (await root.createBackup({ TableName: "keyed", BackupName: "saved" })).BackupDetails!;
+  const western = new DynamoDB({ ...options, region: west });
+  const target = (TargetTableName: string) => ({ TargetTableName, SSESpecificationOverride: { Enabled: false } });
+  const restores = [
+    (name: string) => western.restoreTableFromBackup({ BackupArn, ...target(`${name}-backup`) }),
+    (name: string) =>
+      western.restoreTableToPointInTime({ SourceTableArn, UseLatestRestorableTime: true, ...target(`${name}-latest`) }),
+  ];
+  for (const restore of restores) await eventually(() => restore("permitted"), { limitMs: 60_000 });
+  const Statement = [
+    { Effect: "Allow", Principal: "*", Action: "kms:*", Resource: "*" },
+    { Effect: "Deny", Principal: "*", Action: "kms:Decrypt", Resource: "*" },
+  ];
+  await kms.putKeyPolicy({
+    KeyId,
+    PolicyName: "default",
+    Policy: JSON.stringify({ Version: "2012-10-17", Statement }),
+  });
+  for (const restore of restores) {
+    await assert.rejects(restore("barred"), {
+      name: "AccessDeniedException",
+      message: new RegExp(`kms:Decrypt on resource: ${Arn}`),
+    });
+  }
+});

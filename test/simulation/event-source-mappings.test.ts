@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
+import { within } from "@azimuth/simulation/checks/within.ts";
 import { World } from "@azimuth/simulation/world/world.ts";
 
 interface Answer {
@@ -94,4 +95,37 @@ test("a mapping is made, found, changed and deleted, and invalid requests are re
   assert.equal((await ask("DeleteEventSourceMapping", { UUID })).body["State"], "Deleting");
   assert.equal((await ask("GetEventSourceMapping", { UUID })).body["__type"], "ResourceNotFoundException");
   assert.deepEqual((await ask("ListEventSourceMappings", {})).body["EventSourceMappings"], []);
+});
+
+test("a function gets no record while its table's key is disabled, and gets it afterwards", async () => {
+  const { world, ask, arn } = await start();
+  const kms = async (operation: string, input: object) => {
+    const life = world.routers.get("router-1")!.life!;
+    const [headers, body] = [{ "x-amz-target": `TrentService.${operation}` }, Buffer.from(JSON.stringify(input))];
+    const response = new Promise<string>((resolve, reject) =>
+      life.clock.run(() => {
+        life.router
+          .handleOther({ id: "1", method: "POST", path: "/", query: "", headers, body })
+          ?.then((reply) => resolve(String(reply.body)), reject);
+      }),
+    );
+    return within(world, 20_000, response, "no response");
+  };
+  let invocations = 0;
+  world.functions.serve("copy", () => void invocations++);
+  const { KeyId } = JSON.parse(await kms("CreateKey", {})).KeyMetadata;
+  const SSESpecification = { Enabled: true, SSEType: "KMS", KMSMasterKeyId: KeyId };
+  await ask("UpdateTable", { TableName: "orders", SSESpecification });
+  await ask("PutItem", { TableName: "orders", Item: { id: { S: "one" } } });
+  await kms("DisableKey", { KeyId });
+  await ask("CreateEventSourceMapping", {
+    FunctionName: "copy",
+    EventSourceArn: arn,
+    StartingPosition: "TRIM_HORIZON",
+  });
+  await world.advance(world.now() + 20_000);
+  assert.equal(invocations, 0);
+  await kms("EnableKey", { KeyId });
+  await world.advance(world.now() + 20_000);
+  assert.equal(invocations, 1);
 });

@@ -12,7 +12,8 @@ import type { RegionLinks } from "@azimuth/regions/region-links.ts";
 import type { AuthenticatorDeps } from "./authentication/authenticate.ts";
 import type { AwsService } from "@azimuth/aws-protocol/aws-service.ts";
 import { createKms } from "./kms/kms-service.ts";
-import { findTableKey, withTableKeys } from "./kms/table-keys.ts";
+import type { KmsKey } from "@azimuth/iam/kms/key-record.ts";
+import { findTableKey, publicKeyRecord, requireStreamKey, withTableKeys } from "./kms/table-keys.ts";
 import { createCloudTrail } from "./trail/cloudtrail.ts";
 import { dynamoDbAudit } from "./trail/dynamodb-audit.ts";
 import { TrailWriter } from "./trail/trail-writer.ts";
@@ -52,6 +53,10 @@ export interface Access {
   readonly services: readonly AwsService[];
   /** Looks up a KMS key for a replica that another region adds (kms/table-keys.ts). */
   readonly findTableKey: (named: string) => string | undefined;
+  /** Returns a key's record without its secret, for a restore in another region. */
+  readonly publicKeyRecord: (arn: string) => KmsKey | undefined;
+  /** Throws a DynamoDbException while the KMS key of a stream's table is not enabled. */
+  readonly requireStreamKey: (streamArn: string) => void;
   readonly replication: Lifecycle;
 }
 
@@ -99,6 +104,8 @@ export function createAccess(deps: AccessDeps): Access {
       },
     },
     findTableKey: (named) => findTableKey(parts, named, clock.wallNow()),
+    publicKeyRecord: (arn) => publicKeyRecord(parts, arn),
+    requireStreamKey: (streamArn) => requireStreamKey(parts, streamArn, clock.wallNow()),
     serviceGate: {
       senderOf,
       authorize(sender, call) {

@@ -12,6 +12,7 @@
 import type { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { StreamView, TableDefinition } from "@azimuth/model/table.ts";
 import type { SequencePosition } from "@azimuth/streams/sequence-number.ts";
+import type { KmsKey } from "@azimuth/iam/kms/key-record.ts";
 import type { ShardPosition } from "@azimuth/streams/shard-iterator.ts";
 
 /** 16 lower-case hex digits: the 64-bit hash of a partition key, so that text order is token order. */
@@ -27,6 +28,8 @@ export interface ItemPosition {
 export interface ParseContext {
   /** Throws unless the caller may restore this table of another region, given its policy and tags. */
   readonly authorizeSource?: ((table: TableDefinition) => void) | undefined;
+  /** Throws unless the caller may decrypt with the key of that table. */
+  readonly authorizeSourceKey?: ((key: KmsKey, table: TableDefinition) => void) | undefined;
   /** Returns undefined for a missing table. The operation throws ResourceNotFoundException at the right step. */
   findTable(name: string): TableDefinition | undefined;
   /** The region and account of this cluster, for ARNs. */

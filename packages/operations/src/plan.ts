@@ -114,6 +114,7 @@ export interface BatchPlan {
 export interface ControlPlan {
   readonly kind: "control";
   readonly authorizeSource?: ParseContext["authorizeSource"];
+  readonly authorizeSourceKey?: ParseContext["authorizeSourceKey"];
   readonly command: TableCommand;
   /** Returns a read that the router sends before it responds, for an outcome that will shortly be more complete. */
   followUp?(outcome: TableCommandOutcome): FollowUp | undefined;

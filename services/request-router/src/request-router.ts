@@ -234,7 +234,7 @@ function createLocalParts(deps: RequestRouterDeps, config: RequestRouterConfig) 
   const { authentication: enabled, ownHosts } = config;
   const access = createAccess({ ...deps, ...shared, isEnforced: enabled, ownHosts, buckets: deps.buckets });
   const authenticate = createAuthenticator({ ...shared, ...access.authentication, enabled, mapWaitMs: deadlineMs });
-  const readers = createStreamReaders(shared);
+  const readers = createStreamReaders({ ...shared, requireStreamKey: access.requireStreamKey });
   const { archive, openSource, metrics, functions, buckets = { open: () => undefined } } = deps;
   const transfers = new Transfers({ ...shared, buckets, archive, metrics, runImport: deps.runImport });
   const awsServices = createAwsServices({

@@ -51,12 +51,14 @@ async function restoreFromRegion(
   context: DispatchContext,
 ): Promise<string> {
   const { source, sourceRegion } = plan.command;
-  const found = await deps.remoteRestores?.find(sourceRegion!, source);
-  if (found === undefined) {
+  const remote = await deps.remoteRestores?.find(sourceRegion!, source);
+  if (remote === undefined) {
     const type = "backup" in source ? "BackupNotFoundException" : "ResourceNotFoundException";
     return plan.reply({ refused: { type, message: "Requested resource not found" } });
   }
+  const { key, ...found } = remote;
   plan.authorizeSource?.(found.table);
+  if (key !== undefined) plan.authorizeSourceKey?.(key, found.table);
   const reply: ControlPlan["reply"] = (outcome) => {
     if (outcome.table !== undefined) deps.remoteRestores?.accept(outcome.table);
     return plan.reply(outcome);

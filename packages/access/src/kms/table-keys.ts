@@ -7,6 +7,7 @@ import { contextKeysOf, effectivePolicyOf } from "@azimuth/iam/kms/key-guard.ts"
 import type { KmsKey } from "@azimuth/iam/kms/key-record.ts";
 import type { Guard } from "@azimuth/iam/policy/evaluate.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
+import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { TableKeys } from "@azimuth/operations/operation.ts";
 import { nameIn, objectIn, tableTarget, type Need } from "@azimuth/operations/permissions/need.ts";
 import { otherRegionIn } from "@azimuth/operations/request/table-name.ts";
@@ -18,10 +19,15 @@ import { dynamoDbAudit } from "../trail/dynamodb-audit.ts";
 
 /** The management operations that need the key. DynamoDB allows all other table changes without it. */
 const needingKey = /^(UpdateTimeToLive|UpdateContributorInsights|CreateBackup|(Export|Restore)TableToPointInTime)$/;
+const restores: ReadonlySet<string> = new Set(["RestoreTableToPointInTime", "RestoreTableFromBackup"]);
 
 export function withTableKeys<Inner extends Pick<Gate, "authorize">>(gate: Inner, deps: TableGateDeps): Inner {
   const authorize: Gate["authorize"] = (request, admitted, given) => {
-    const context = gate.authorize(request, admitted, given);
+    let context = gate.authorize(request, admitted, given);
+    if (deps.isEnforced && restores.has(admitted.operation.name)) {
+      const requester = deps.senderOf(request, admitted.caller, context.now);
+      context = { ...context, authorizeSourceKey: (key, table) => requireSourceKey(deps, requester, key, table) };
+    }
     if (!deps.accountStore.copy.hasKmsKeys && !isForeign(chosenKeyIn(admitted.input), deps.tables)) return context;
     const sender = deps.senderOf(request, admitted.caller, context.now);
     const keys = keysOfRequest(deps, sender, admitted, (need, guard) => {
@@ -43,6 +49,43 @@ export function findTableKey({ accountStore, tables }: TableGateDeps, named: str
   return keyArn(scope, key);
 }
 
+/** Returns the record of a table's key without its secret, for a region that restores the table. */
+export function publicKeyRecord({ accountStore }: TableGateDeps, arn: string): KmsKey | undefined {
+  const key = keyAt(accountStore.copy, arn);
+  // An empty secret marks a deleted key.
+  return key && { ...key, secret: key.secret && "withheld" };
+}
+
+/** Throws unless the sender may decrypt with the key of a table in another region. */
+function requireSourceKey(deps: TableGateDeps, sender: Sender, key: KmsKey, table: TableDefinition): void {
+  const region = table.encryptionKey?.split(":")[3] ?? deps.tables.region;
+  const check: CheckPermission = (need, guard) => deps.authorizer.require(sender, need, guard);
+  new RequestKeys({ ...deps, tables: { ...deps.tables, region } }, sender, check).requireDecrypt(key, table);
+}
+
+/** Throws while the key of a stream's table is not enabled. No caller's permissions are checked. */
+export function requireStreamKey({ accountStore, tables }: TableGateDeps, streamArn: string, now: number): void {
+  if (!accountStore.copy.hasKmsKeys) return;
+  const scope = { account: accountStore.copy.account, region: tables.region, now };
+  const key = keyAt(scope, ownerOf(streamArn, tables)?.encryptionKey);
+  const problem = key && problemOf(scope, key);
+  if (problem !== undefined) throw toDynamoDbError(problem);
+}
+
+/** Returns the named table, or that of the named stream. */
+function ownerOf(nameOrArn: unknown, tables: TableGateDeps["tables"]): TableDefinition | undefined {
+  // A stream outlives its table, and a new table may have the same name.
+  const [, name, label] = /:table\/([^/]+)\/stream\/(.+)$/.exec(nameIn(nameOrArn)) ?? [];
+  if (label === undefined) return tableTarget(nameOrArn, tables).table;
+  return tables
+    .tables?.()
+    .find((each) => (each.formerName ?? each.name) === name && each.streams?.some((stream) => stream.label === label));
+}
+
+function keyAt({ account }: Pick<KeyScope, "account">, arn: string | undefined): KmsKey | undefined {
+  return arn === undefined ? undefined : account.find("key", arn.slice(arn.indexOf("/") + 1));
+}
+
 /** Returns whether `named` is the ARN of a key or an alias in another account. */
 function isForeign(named: unknown, { accountId }: TableGateDeps["tables"]): boolean {
   return typeof named === "string" && named.startsWith("arn:") && named.split(":")[4] !== accountId;
@@ -57,7 +100,7 @@ export function keysOfRequest(deps: TableGateDeps, sender: Sender, call: Call, c
   const keys = new RequestKeys(deps, sender, check);
   const isRestore = call.operation.name === "RestoreTableToPointInTime";
   for (const name of tablesToDecrypt(call)) {
-    // The region of a restore's source checks that table's key.
+    // The key of a source in another region is checked when that region has sent its record.
     if (!isRestore || otherRegionIn(nameIn(name), deps.tables) === undefined) keys.requireOf(name);
   }
   return keys;
@@ -88,20 +131,13 @@ class RequestKeys implements TableKeys {
 
   /** Throws unless the caller can decrypt with the key of this table or stream. */
   requireOf(nameOrArn: unknown): void {
-    const { tables } = this.#deps;
-    // A stream outlives its table, and a new table may have the same name.
-    const [, name, label] = /:table\/([^/]+)\/stream\/(.+)$/.exec(nameIn(nameOrArn)) ?? [];
-    const table =
-      label === undefined
-        ? tableTarget(nameOrArn, tables).table
-        : tables
-            .tables?.()
-            .find(
-              (each) =>
-                (each.formerName ?? each.name) === name && each.streams?.some((stream) => stream.label === label),
-            );
-    const key = this.#keyAt(table?.encryptionKey);
-    if (key !== undefined) this.#require(key, "kms:Decrypt", name ?? table?.name);
+    const table = ownerOf(nameOrArn, this.#deps.tables);
+    const key = keyAt(this.#scope, table?.encryptionKey);
+    if (table !== undefined && key !== undefined) this.requireDecrypt(key, table);
+  }
+
+  requireDecrypt(key: KmsKey, { formerName, name }: TableDefinition): void {
+    this.#require(key, "kms:Decrypt", formerName ?? name);
   }
 
   choose(named: string): string {
@@ -122,7 +158,7 @@ class RequestKeys implements TableKeys {
   }
 
   inaccessibleSince(arn: string | undefined): number | undefined {
-    return this.#keyAt(arn)?.disabledAt;
+    return keyAt(this.#scope, arn)?.disabledAt;
   }
 
   refusalByKey(): ReturnType<TableKeys["refusalByKey"]> {
@@ -139,10 +175,6 @@ class RequestKeys implements TableKeys {
         return [[keyArn(this.#scope, key), { type, message }]];
       }),
     );
-  }
-
-  #keyAt(arn: string | undefined): KmsKey | undefined {
-    return arn === undefined ? undefined : this.#scope.account.find("key", arn.slice(arn.indexOf("/") + 1));
   }
 
   #require(key: KmsKey, action: string, table?: string): void {

@@ -12,12 +12,12 @@ import { failureOf, pause } from "@azimuth/cluster/client/outcomes.ts";
 import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
-import { restoreStalledMsMax, type RestoreSource, type RestoreTableCommand } from "@azimuth/model/backup.ts";
+import { restoreStalledMsMax, type RestoreTableCommand } from "@azimuth/model/backup.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { TableDefinition, TableRestore } from "@azimuth/model/table.ts";
 import { RegionLinkError } from "@azimuth/regions/region-links.ts";
 import { sendControl } from "./send-control.ts";
-import { askSourceRegion, serveSourceRegion, type SourceRegionDeps } from "./source-region.ts";
+import { askSourceRegion, serveSourceRegion, type RemoteSource, type SourceRegionDeps } from "./source-region.ts";
 
 export interface RemoteRestoresDeps extends SourceRegionDeps {
   readonly clock: Clock;
@@ -52,7 +52,7 @@ export class RemoteRestores implements Lifecycle {
   }
 
   /** Returns undefined if the cluster has no such region, or the region no such backup. */
-  async find(region: string, source: RestoreTableCommand["source"]): Promise<RestoreSource | undefined> {
+  async find(region: string, source: RestoreTableCommand["source"]): Promise<RemoteSource | undefined> {
     const { regionLinks } = this.#deps;
     if (!regionLinks.regions.includes(region)) return undefined;
     try {

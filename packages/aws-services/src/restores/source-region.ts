@@ -5,6 +5,7 @@ import { keysBetween } from "@azimuth/archive/recovery/copy-objects.ts";
 import { pause } from "@azimuth/cluster/client/outcomes.ts";
 import type { ControlClient } from "@azimuth/cluster/control/control-client.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
+import type { KmsKey } from "@azimuth/iam/kms/key-record.ts";
 import { pointAt } from "@azimuth/model/archives/archive-time.ts";
 import type { RestoreSource, RestoreTableCommand } from "@azimuth/model/backup.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
@@ -19,7 +20,11 @@ export interface SourceRegionDeps {
   readonly archive: ObjectStore;
   /** Throws a DynamoDbException if the KMS key is not enabled. */
   readonly findTableKey: (named: string) => unknown;
+  readonly publicKeyRecord: (arn: string) => KmsKey | undefined;
 }
+
+/** A restore's source, with the record of its KMS key, whose policy the requesting region evaluates. */
+export type RemoteSource = RestoreSource & { readonly key?: KmsKey };
 
 type SourceRequest =
   | { readonly kind: "find"; readonly source: RestoreTableCommand["source"] }
@@ -27,7 +32,7 @@ type SourceRequest =
   | { readonly kind: "read"; readonly key: string };
 
 interface ResultByKind {
-  readonly find: RestoreSource;
+  readonly find: RemoteSource;
   readonly list: readonly string[];
   readonly read: Uint8Array;
 }
@@ -69,15 +74,18 @@ export function serveSourceRegion(deps: SourceRegionDeps): void {
 }
 
 async function execute(
-  { clock, controlClient, archive, findTableKey }: SourceRegionDeps,
+  { clock, controlClient, archive, findTableKey, publicKeyRecord }: SourceRegionDeps,
   request: SourceRequest,
 ): Promise<ResultByKind[keyof ResultByKind]> {
   switch (request.kind) {
     case "find": {
       const outcome = await sendControl(controlClient, { operation: "FindRestoreSource", source: request.source });
       const found = outcome.restoreSource!;
-      if (found.table.encryptionKey !== undefined) findTableKey(found.table.encryptionKey);
-      return found.restored.isReady ? found : withCheckedPoint({ clock, controlClient }, found);
+      const arn = found.table.encryptionKey;
+      if (arn !== undefined) findTableKey(arn);
+      const key = arn === undefined ? undefined : publicKeyRecord(arn);
+      const checked = found.restored.isReady ? found : await withCheckedPoint({ clock, controlClient }, found);
+      return key === undefined ? checked : { ...checked, key };
     }
     case "list":
       return keysBetween(await listArchive(archive, request.uuid), { from: request.time, to: request.time });

@@ -23,12 +23,14 @@ export interface StreamReadersDeps extends Omit<SystemTableDeps, "parseContext">
   readonly router: string;
   readonly region: string;
   readonly accountId: string;
+  /** Throws a DynamoDbException while the KMS key of a stream's table is not enabled. */
+  readonly requireStreamKey: (streamArn: string) => void;
 }
 
 export interface StreamReaders extends Lifecycle {
   readonly worker: Worker;
   readonly table: ConsumersTable;
-  /** Returns the source for the ARN of a table's stream. */
+  /** Returns the source for the ARN of a table's stream. Like GetRecords, it needs the table's key. */
   streamOf(arn: string): StreamSource;
   /** Returns a source of all changes of a table, across its streams. The table may be deleted. */
   changesOf(tableId: number): StreamSource;
@@ -45,7 +47,7 @@ export function createStreamReaders(given: StreamReadersDeps): StreamReaders {
     table,
     worker,
     stop: () => worker.stop(),
-    streamOf: (arn) => new TableStream(deps, arn),
+    streamOf: (arn) => new TableStream({ ...deps, requireKey: given.requireStreamKey }, arn),
     changesOf: (tableId) => new TableChanges(deps, tableId),
   };
 }

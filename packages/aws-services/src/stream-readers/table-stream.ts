@@ -18,6 +18,8 @@ export interface TableStreamDeps extends StreamRequestDeps {
   readonly catalog: Pick<TableCatalog, "prepare" | "find">;
   /** The parse context, which must list all tables. */
   readonly parseContext: Omit<ParseContext, "findTable">;
+  /** Throws a DynamoDbException while the stream's records may not be read. */
+  readonly requireKey?: (streamArn: string) => void;
 }
 
 const deadlineMs = 5000;
@@ -87,6 +89,8 @@ export class TableStream implements StreamSource {
         ShardIterator,
         Limit: limit,
       });
+      // An idle stream is not checked, because each failure is logged.
+      if (records.length > 0) this.#deps.requireKey?.(this.#arn);
       return {
         kind: "records",
         next: next === undefined ? undefined : positionIn(next),

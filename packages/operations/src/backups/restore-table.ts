@@ -137,6 +137,7 @@ function planOf(
       ...(sourceRegion === undefined ? {} : { sourceRegion }),
     },
     authorizeSource: context.authorizeSource,
+    authorizeSourceKey: context.authorizeSourceKey,
     reply(outcome) {
       throwIfMissing(outcome);
       return tableReply("TableDescription", outcome, { region, accountId, isCreation: true });

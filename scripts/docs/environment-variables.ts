@@ -43,6 +43,9 @@ export const variableSections: readonly VariableSection[] = [
       AZIMUTH_LOGIN:
         "`NAME:PASSWORD` that the console requires of every caller. Commands send it to a remote " +
         "console whose URL has no login.",
+      AZIMUTH_ALLOW_USERS:
+        "The IDs of other users of the machine who count as the cluster's owner, separated by commas. " +
+        "`run`, `explore` and drills read it too.",
       AZIMUTH_GUEST_LOGIN: "`NAME:PASSWORD` of the console's guest login. See docs/guides/sharing.md.",
       AZIMUTH_ROOT_ACCESS_KEY_ID: "The root access key, instead of a generated one. See docs/guides/access.md.",
       AZIMUTH_ROOT_SECRET_ACCESS_KEY: "The root access key, instead of a generated one. See docs/guides/access.md.",
@@ -104,7 +107,7 @@ export const variableSections: readonly VariableSection[] = [
       AZIMUTH_LOG_FILE: "A file that also receives the log.",
       AZIMUTH_TLS: "The folder of the cluster's certificate authority, which turns on mutual TLS.",
       AZIMUTH_STRICT_TLS: "The same folder, and every admin route requires a client certificate.",
-      AZIMUTH_NO_LOGIN: "`1` keeps a console or a host agent that listens beyond loopback from generating a login.",
+      AZIMUTH_NO_LOGIN: "`1` keeps a console or a host agent from generating a login, so that it serves every caller.",
       AZIMUTH_KEY_FILE: "The file with the key for encryption at rest.",
       AZIMUTH_KEY_REFERENCE: "A file that holds the path of the key file once the cluster is encrypted.",
       AZIMUTH_REJOIN: "`1` lets a node that was removed delete its data and join again. See docs/internals/probes.md.",

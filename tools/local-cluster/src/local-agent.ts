@@ -1,10 +1,11 @@
 // Controls the host agent of a local cluster, which supervises all its other processes: starts it, queries its
 // processes and sends it commands. The agent keeps running after the command that started it has exited.
 import { spawn } from "node:child_process";
-import { closeSync, openSync } from "node:fs";
+import { closeSync } from "node:fs";
 import { join, parse } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import { AwakeTime } from "@azimuth/foundation/awake-clock.ts";
+import { openPrivateLog } from "@azimuth/foundation/logging/real-log-output.ts";
 import { markerVariable } from "@azimuth/harness/programs/descendants.ts";
 import type { AgentReport, ProcessAction, ProcessesReply } from "@azimuth/operator/agent-commands.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";
@@ -79,7 +80,7 @@ export interface AgentProcess {
 
 /** Starts the agent in its own session, so that neither Ctrl-C nor closing the terminal stops it. */
 export function spawnAgent(directory: string, cluster: LocalCluster): AgentProcess {
-  const output = openSync(join(directory, "logs", `${agentName}.log`), "a");
+  const output = openPrivateLog(join(directory, "logs", `${agentName}.log`));
   const manifest = ["--manifest", join(directory, "cluster.json")];
   const words =
     cluster.singleProcess === true

@@ -48,7 +48,7 @@ testInNamespace("commands and test helpers guard their programs, and explain fai
     assert.match(output, /port 8000/i);
   });
 
-  test("drill run serves --port, and leaves AWS reachable unless --isolate is given", async (context) => {
+  test("drill run serves --port, and keeps the application away from AWS unless that is allowed", async (context) => {
     const mock = await startMock(context);
     await startMock(context, loopbacks.at(-1), 8001);
     const start = project(context, {
@@ -58,12 +58,15 @@ testInNamespace("commands and test helpers guard their programs, and explain fai
         `#!/bin/sh\n'${azimuth.join("' '")}' drill run drill.yaml "$@" --env 'OWN={endpoint}' ` +
         `--setup 'node suite.mjs ${fixedUrls} "$OWN" ${mock.aws}; false' -- true; echo =====`,
     });
-    const drills = "exec 2>&1; ./drill.sh --port 8000; ./drill.sh --port 8000 --isolate; ./drill.sh --port 8001";
-    const [open = "", isolated = "", taken = ""] = (
+    const drills = [
+      "exec 2>&1; ./drill.sh --port 8000 --isolate; unset AZIMUTH_ALLOW_AWS",
+      "./drill.sh --port 8000; ./drill.sh --port 8000 --allow-aws; ./drill.sh --port 8001",
+    ].join("; ");
+    const [isolated = "", usual = "", open = "", taken = ""] = (
       await start(...run, "--no-auth", "--allow-aws", "--", drills)
     ).stdout.split("=====");
-    assert.match(open, /can reach other AWS services.*--isolate/);
-    assert.ok(isolated.includes(`connections to AWS: ${awsHost}.`), isolated);
+    for (const output of [isolated, usual]) assert.ok(output.includes(`connections to AWS: ${awsHost}.`), output);
+    assert.doesNotMatch(open, /connections to AWS/);
     assert.match(taken, /Port 8001 is taken/);
     assert.deepEqual(mock.seen, ["POST / fake"]);
   });

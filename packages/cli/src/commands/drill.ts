@@ -73,7 +73,7 @@ export const drillRun = defineCommand({
   program: "optional",
   flags: {
     ...drillFlags,
-    isolate: { description: "Keep the application away from your AWS profiles and from AWS, as `run` does" },
+    isolate: { description: "Keep all of the drill's commands away from AWS, even if it starts no application" },
     requests: { description: "Also write NAME.requests.csv, with a row for each request or action of the load" },
     ...hostFlags,
     parameter: { value: "NAME=VALUE", repeatable: true, description: "A value for an FIS template or for --tables" },

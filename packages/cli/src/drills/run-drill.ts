@@ -19,7 +19,7 @@ import { runToEnd } from "@azimuth/drills/run/run-commands.ts";
 import { startDrill, type DrillOptions, type RunningDrill } from "@azimuth/drills/run/timed/run-drill.ts";
 import { Ending, sleep } from "@azimuth/harness/sleep.ts";
 import { scaleTime } from "@azimuth/drills/spec/time-scale.ts";
-import type { GuardSpec, ProgramOptions } from "@azimuth/harness/guard/guard.ts";
+import { allowsAws, type GuardSpec, type ProgramOptions } from "@azimuth/harness/guard/guard.ts";
 import { commandText, type CommandLine } from "@azimuth/harness/programs/program.ts";
 import { startRealProgram } from "@azimuth/harness/programs/real-program.ts";
 import { isRunning, type ClusterChoice } from "./choose-cluster.ts";
@@ -83,7 +83,7 @@ export interface RunDrill
   readonly onRequests?: ((csv: string) => void) | undefined;
   /** The factor for the times and durations of the steps. */
   readonly timeScale?: number;
-  /** Whether the application is kept away from AWS although the cluster is not a temporary one. */
+  /** Whether AZIMUTH_ALLOW_AWS is disregarded, and the commands of a drill without an application are guarded too. */
   readonly isolate?: boolean;
 }
 
@@ -158,7 +158,8 @@ export async function runOnce(
   if (drill.service !== undefined && command.run !== undefined) {
     context.warn(`The drill has a service, so ${commandText(command.run)} is not run.`);
   }
-  for (const program of programsOf(drill)) checkProgram(context, program, isolationOf(drill, command).allowAws);
+  const { allowAws } = isolationOf(context, drill, command);
+  for (const program of programsOf(drill)) checkProgram(context, program, allowAws);
   if (given.report === undefined && given.replacement === undefined) {
     reserveReports(join(reportsFolder(context, command.reports), fileNameOf(secrets.removeFrom(drill.name))));
   }
@@ -180,10 +181,10 @@ export async function runOnce(
   }
 }
 
-function isolationOf({ service }: Drill, { temporary, isolate, allowAws }: Omit<RunDrill, "file">) {
-  const isGuarded = temporary !== undefined || service !== undefined;
-  const keepsOtherEndpoints = !isGuarded && !isolate;
-  return { keepsOtherEndpoints, allowAws: isGuarded ? allowAws : keepsOtherEndpoints };
+/** An application on a running cluster that may reach AWS also keeps the endpoints of the other services. */
+function isolationOf({ environment }: CommandContext, { service }: Drill, command: Omit<RunDrill, "file">) {
+  const allowAws = !command.isolate && allowsAws({ allowAws: command.allowAws, environment });
+  return { allowAws, keepsOtherEndpoints: allowAws && command.temporary === undefined && service === undefined };
 }
 
 async function runOnCluster(
@@ -192,7 +193,7 @@ async function runOnCluster(
   { drill, command, given }: { drill: Drill; command: Omit<RunDrill, "file">; given: Partial<Plan> },
 ): Promise<number> {
   const { print } = context;
-  const { allowAws, keepsOtherEndpoints } = isolationOf(drill, command);
+  const { allowAws, keepsOtherEndpoints } = isolationOf(context, drill, command);
   const programs = programsOf(drill);
   if (drill.service !== undefined) optimizeOnlyHotCode();
   // No data directory in this folder leads `azimuth status` to a temporary cluster.
@@ -220,9 +221,6 @@ async function runOnCluster(
   const spec = { target, allowAws, keepsOtherEndpoints, env, port, redirect };
   const planned = { commands: programs, folder: context.invocation.folder };
   return withGuard(context, { ...spec, programs: planned }, async (guard) => {
-    if (keepsOtherEndpoints) {
-      print("The application can reach other AWS services and your AWS profiles; --isolate prevents that.\n");
-    }
     const since = opened.deps.clock.wallNow();
     const { openDeployment, takeEvents, hasFailedStart } = hostService(context, opened.deps, {
       command,

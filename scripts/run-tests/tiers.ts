@@ -37,6 +37,8 @@ const toleratesLoad: readonly string[] = [
 /** The files of other folders that check no latency, run no drill, and wait for each state with a generous limit. */
 export const tolerantFiles: readonly string[] = [
   "access/access",
+  "access/foreign-pages",
+  "access/other-user",
   "access/ports",
   "cluster/abandoned-tour",
   "cluster/changed-tables",

@@ -4,7 +4,6 @@ import { join } from "node:path";
 import { concealed } from "@azimuth/drills/evidence/conceal.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import { createRealRandom } from "@azimuth/foundation/real-random.ts";
-import { makeLogin } from "@azimuth/foundation/tls/real-login.ts";
 import { depsOfCluster, depsOfConsole, withClaim, type OutsideDeps } from "@azimuth/drills/run/cluster-deps.ts";
 import { lastEndMs, type Drill } from "@azimuth/drills/spec/drill.ts";
 import type { ClusterDeps, DrillDeps } from "@azimuth/drills/run/drill-deps.ts";
@@ -43,11 +42,12 @@ import { findComposeService, withComposeService } from "../compose/compose-servi
 import { findService, remoteService } from "../find-service.ts";
 import { optimizeOnlyHotCode } from "@azimuth/local-cluster/installation.ts";
 import { fetchJsonOf } from "@azimuth/local-cluster/local-agent.ts";
-import { readLocalCluster, tlsFolder } from "@azimuth/local-cluster/local-files.ts";
+import { readLocalCluster } from "@azimuth/local-cluster/local-files.ts";
 import { Claim } from "@azimuth/operator/agents/claim.ts";
 import { withKeptConnections } from "@azimuth/operator/http.ts";
 import { readCpu } from "@azimuth/zonal-service/real-cpu.ts";
 import { requestsCsv } from "@azimuth/runs/record/requests-csv.ts";
+import { consoleLogin } from "../cluster/console-access.ts";
 import { CommandError } from "../command-error.ts";
 import type { ServiceOptions } from "../commands/service-flags.ts";
 import { dataDirectory } from "../invocation.ts";
@@ -333,11 +333,7 @@ async function openDeps(
   if (!(await isRunning(directory))) {
     throw new CommandError(`The local cluster is not running; \`${invocation.line("start", directory)}\` starts it.`);
   }
-  const login = cluster.inherited?.hasLogin
-    ? environment["AZIMUTH_LOGIN"]
-    : cluster.tls?.isStrict
-      ? makeLogin(tlsFolder(directory))
-      : undefined;
+  const login = consoleLogin(cluster, directory, environment);
   const sources = { ...cluster, nodes: [...cluster.nodes], omitsLongPages: true };
   const deps = depsOfCluster(own, sources, findService(invocation, environment, where));
   const nodes = temporary && nodeChangesOf(context, directory, sources);

@@ -33,6 +33,8 @@ let chunk: Buffer | undefined;
 
 /** Returns whether this system lets a process read the tables. */
 export function listsSockets(): boolean {
+  // Windows would look for the path on the current drive.
+  if (process.platform !== "linux") return false;
   try {
     fs.accessSync(tables[0], fs.constants.R_OK);
     return true;

@@ -205,7 +205,7 @@ services:
       AZIMUTH_ENDPOINT: "http://127.0.0.1:${AZIMUTH_PORT:-8000}"
       AZIMUTH_PUBLISHED_CONSOLE: "http://127.0.0.1:${AZIMUTH_CONSOLE_PORT:-8080}"
     ports: ["127.0.0.1:${AZIMUTH_PORT:-8000}:8000"]
-    volumes: ["tls:/tls", "credentials:/credentials", "tables:/data"]
+    volumes: ["tls:/tls", "credentials:/credentials", "tables:/tables"]
     networks: [backbone, default]
     healthcheck: {<<: *health, test: [CMD, /azimuth/deploy/compose/health-check, ready, "8000"]}
 
@@ -214,6 +214,7 @@ services:
     command: services/console/src/main.ts --listen 0.0.0.0:8080 --history /data/history
     environment:
       AZIMUTH_BALANCER: http://balancer:8000
+      AZIMUTH_DECLARED_TABLES: /tables/declared-tables.json
       AZIMUTH_CLUSTER: *cluster
       AZIMUTH_TLS: *tls
       AZIMUTH_LOG_LEVEL: *log-level
@@ -226,7 +227,7 @@ services:
       # Only because the port is published on loopback. docs/guides/sharing.md says how to publish it elsewhere.
       AZIMUTH_NO_LOGIN: "1"
     ports: ["127.0.0.1:${AZIMUTH_CONSOLE_PORT:-8080}:8080"]
-    volumes: ["tls:/tls", "console:/data"]
+    volumes: ["tls:/tls", "console:/data", "tables:/tables:ro"]
     healthcheck: {<<: *health, test: [CMD, /azimuth/deploy/compose/health-check, "8080"]}
     networks: [az-1, az-2, az-3, default]
 

@@ -51,7 +51,7 @@ if (import.meta.main)
     const flags = parseFlags({ from: required, to: required }, process.argv.slice(2), {});
     await copyTables(
       { clock: createRealClock(), random: createRealRandom(), fetchJson: createFetchJson() },
-      { ...flags, record: openAppliedTables("/data/copied-tables.json") },
+      { ...flags, record: openAppliedTables("/tables/copied-tables.json") },
       say,
     );
     process.exit(0);

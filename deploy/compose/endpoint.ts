@@ -6,13 +6,14 @@ import { once } from "node:events";
 import type { AddressInfo } from "node:net";
 import { setTimeout as wait } from "node:timers/promises";
 import type { Credentials } from "@azimuth/auth/sign-request.ts";
+import { replaceDurably } from "@azimuth/foundation/disk/real-durability.ts";
 import { parseFlags } from "@azimuth/foundation/flags.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import { createRealRandom } from "@azimuth/foundation/real-random.ts";
 import { portTlsFlags, portTlsIn } from "@azimuth/foundation/tls/tls-flags.ts";
 import { openForDeclaredTables } from "@azimuth/console/control/open-database.ts";
 import { applyTables } from "@azimuth/harness/tables/apply-tables.ts";
-import { appliedTablesFile } from "@azimuth/harness/tables/create-tables.ts";
+import { appliedTablesFile, declaredTablesFile } from "@azimuth/harness/tables/create-tables.ts";
 import { openAppliedTables } from "@azimuth/harness/tables/real-applied-tables.ts";
 import type { TableSetup } from "@azimuth/harness/tables/table-setup.ts";
 import { fetchThrough, type FetchJson } from "@azimuth/operator/http.ts";
@@ -24,6 +25,8 @@ import { CredentialsFile } from "./credentials-file.ts";
 import { markReady, runMain, say } from "./main.ts";
 
 const credentialsFile = "/credentials/aws";
+/** The console mounts this folder too, and brings back the declared tables at a reset. */
+const tablesFolder = "/tables";
 const region = "us-east-1";
 const pollMs = 200;
 /** `azimuth replace-root-key` can change the key at any time. */
@@ -79,9 +82,10 @@ if (import.meta.main)
     const deps = { clock: createRealClock(), random: createRealRandom(), fetchJson: throughBalancer };
     const client = openForDeclaredTables(deps, { endpoint: `http://127.0.0.1:${balancer.port}`, region, credentials });
     await client.send("ListTables", {});
-    const record = openAppliedTables(`/data/${appliedTablesFile}`);
+    const record = openAppliedTables(`${tablesFolder}/${appliedTablesFile}`);
     const options = { ...client, record, notify: say, onUpdating: client.onProgress };
     for (const name of await applyTables(tables, client.send, options)) say(`Created the table ${name}.`);
+    replaceDurably(`${tablesFolder}/${declaredTablesFile}`, JSON.stringify(tables), { mode: 0o600 });
     if (tables.length > 0) await moveBalancer(server, balancer.host, balancer.port);
     markReady();
     say("The cluster serves requests.");

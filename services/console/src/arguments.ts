@@ -10,6 +10,8 @@
 //   --region-endpoints us-east-1=http://127.0.0.1:8001,…   with several regions: each one's own endpoint
 //   --further-members us-west-2/node-1=us-west-2/az-1=…    and the nodes of those after the first
 // Nothing is opened here, so code that writes such a command line can check it with this parser.
+import { dirname, join } from "node:path";
+import { declaredTablesFile } from "@azimuth/harness/tables/create-tables.ts";
 import { FlagError, maybeNumber, parseFlags, parseListen } from "@azimuth/foundation/flags.ts";
 import type { LogLevel } from "@azimuth/foundation/logging/winston-logger.ts";
 import { guestLoginIn, loginFlags, loginIn, type LoginOptions } from "@azimuth/foundation/tls/real-login.ts";
@@ -33,6 +35,8 @@ export interface ConsoleArguments {
   readonly logLevel: LogLevel;
   readonly sources: Omit<Sources, "timeoutMs">;
   readonly plan: string | undefined;
+  /** The file with the tables that a reset brings back. By default it is beside the plan. */
+  readonly declaredTables: string | undefined;
   readonly endpointPort: number | undefined;
   readonly balancer: string | undefined;
   readonly history: string | undefined;
@@ -52,6 +56,7 @@ export const consoleFlags = {
   "endpoint-port": { kind: "text" },
   balancer: { kind: "text" },
   history: { kind: "text" },
+  "declared-tables": { kind: "text" },
   "http-names": { kind: "text" },
   "region-endpoints": { kind: "text" },
   "further-members": { kind: "text" },
@@ -89,6 +94,7 @@ export function parseConsoleArguments(
     listen,
     sources,
     plan: plan === "" ? undefined : plan,
+    declaredTables: flags["declared-tables"] || (plan === "" ? undefined : join(dirname(plan), declaredTablesFile)),
     endpointPort: maybeNumber("endpoint-port", flags["endpoint-port"], 1, 65_535),
     balancer: originIn(flags.balancer),
     history: flags.history === "" ? undefined : flags.history,

@@ -3,7 +3,7 @@
 // library is loaded at the first scrape.
 import { execFile } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
-import { basename, dirname, join } from "node:path";
+import { basename, join } from "node:path";
 import { promisify } from "node:util";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { isLoopback } from "@azimuth/foundation/operators-port.ts";
@@ -11,7 +11,6 @@ import { createRealRandom } from "@azimuth/foundation/real-random.ts";
 import { canTellCallers } from "@azimuth/foundation/tls/real-caller.ts";
 import { checkTlsFolder, publicCertificates } from "@azimuth/foundation/tls/real-certificates.ts";
 import { type Login, makeGuestLogin, makeLogin } from "@azimuth/foundation/tls/real-login.ts";
-import { declaredTablesFile } from "@azimuth/harness/tables/create-tables.ts";
 import type { TableSetup } from "@azimuth/harness/tables/table-setup.ts";
 import { createLazyMetrics } from "@azimuth/operator/hosting/agent-metrics.ts";
 import type { ProcessHost } from "@azimuth/operator/hosting/process-host.ts";
@@ -101,7 +100,7 @@ async function start(host: ConsoleHost): Promise<void> {
       metrics: () => metrics.expose(),
       background: { log, signal: stopping.signal },
       history: flags.history === undefined ? undefined : openHistoryStore(flags.history, log),
-      declaredTables: () => (plan === undefined ? [] : declaredTablesBeside(plan)),
+      declaredTables: () => declaredTablesIn(flags.declaredTables),
     },
     config,
   );
@@ -173,9 +172,8 @@ function planFile(path: string): PlanFile {
   return { version, read: () => readFileSync(path, "utf8") };
 }
 
-function declaredTablesBeside(plan: string): readonly TableSetup[] {
-  const path = join(dirname(plan), declaredTablesFile);
-  return existsSync(path) ? (JSON.parse(readFileSync(path, "utf8")) as TableSetup[]) : [];
+function declaredTablesIn(path: string | undefined): readonly TableSetup[] {
+  return path !== undefined && existsSync(path) ? (JSON.parse(readFileSync(path, "utf8")) as TableSetup[]) : [];
 }
 
 function pageFile(name: string): Uint8Array | undefined {

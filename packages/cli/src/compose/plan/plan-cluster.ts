@@ -131,7 +131,7 @@ function planOtherServices(request: OverrideRequest, { name, port, service }: Em
             logging,
             healthcheck: { disable: true },
             networks: [backbone],
-            volumes: ["azimuth-tables:/data"],
+            volumes: ["azimuth-tables:/tables"],
             command: `deploy/compose/copy-tables.ts --from http://${others.name}:${port} --to http://${name}:${port}`,
             depends_on: { [name]: healthy(), [others.name]: { condition: "service_started" } },
           },

@@ -116,7 +116,7 @@ test("the bash script completes the targets of the named cluster", (t) => {
     { name: "node-2", zone: "az-2" },
     { name: "console", zone: null },
   ];
-  writeFileSync(join(folder, "cluster.json"), JSON.stringify({ version: 1, processes }));
+  writeFileSync(join(folder, "cluster.json"), JSON.stringify({ version: 1, processes, ports: {} }));
   const script = `azimuth() { "$NODE" --no-warnings "$MAIN" "$@"; }
     eval "$(azimuth completion bash)"
     COMP_WORDS=(azimuth kill --data "$DATA" az); COMP_CWORD=4; _azimuth azimuth; echo "\${COMPREPLY[*]}"`;

@@ -23,7 +23,7 @@ function clusterWithLogs(t: TestContext, logs: Readonly<Record<string, string>>)
     { name: "router-1", zone: "az-1" },
     { name: "node-2", zone: "az-2" },
   ];
-  writeFileSync(join(data, "cluster.json"), JSON.stringify({ version: 1, processes }));
+  writeFileSync(join(data, "cluster.json"), JSON.stringify({ version: 1, processes, ports: {} }));
   mkdirSync(join(data, "logs"));
   const path = (name: string): string => join(data, "logs", `${name}.log`);
   for (const [name, text] of Object.entries(logs)) writeFileSync(path(name), text);

@@ -9,7 +9,7 @@ import type { Where } from "../where.ts";
 export const dataFlag = {
   data: {
     value: "DIR",
-    description: "The data directory of the local cluster (default: ./data, or ./azimuth-data if that has other files)",
+    description: "The data directory (default: ./data or ./azimuth-data)",
   },
 } as const;
 

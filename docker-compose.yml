@@ -211,10 +211,11 @@ services:
 
   console:
     <<: *process
-    command: services/console/src/main.ts --listen 0.0.0.0:8080 --history /data/history
+    command: >-
+      services/console/src/main.ts --listen 0.0.0.0:8080 --history /data/history
+      --declared-tables /tables/declared-tables.json
     environment:
       AZIMUTH_BALANCER: http://balancer:8000
-      AZIMUTH_DECLARED_TABLES: /tables/declared-tables.json
       AZIMUTH_CLUSTER: *cluster
       AZIMUTH_TLS: *tls
       AZIMUTH_LOG_LEVEL: *log-level

@@ -118,6 +118,7 @@ export const variableSections: readonly VariableSection[] = [
       AZIMUTH_AGENTS: "The host agents that the console controls, as `HOST:PORT,…`.",
       AZIMUTH_BALANCER: "The URL at which the console reaches the load balancer of the routers.",
       AZIMUTH_HISTORY: "The folder in which the console keeps its timeline and its reports.",
+      AZIMUTH_DECLARED_TABLES: "The file with the tables of `--tables`, which the console brings back at a reset.",
       AZIMUTH_ENDPOINT_PORT: "The port at which the console reaches routers, if clients use another one.",
       AZIMUTH_ALL_REGIONS: "The regions that a router links to, as `NAME,…` with the first region first.",
       AZIMUTH_ALL_ROUTERS: "The routers of those regions, as `NAME=ZONE=HOST:PORT,…` with their admin addresses.",

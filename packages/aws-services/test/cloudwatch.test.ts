@@ -4,7 +4,7 @@ import { handleServiceRequest } from "@azimuth/aws-protocol/service-request.ts";
 import { silentLogger } from "@azimuth/foundation/logger.ts";
 import type { ClusterMap } from "@azimuth/cluster/map/cluster-map.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
-import type { InsightDeps, KeyUse } from "../src/cloudwatch/insight-rules.ts";
+import { loggedCounts, type InsightDeps, type Insights, type KeyUse } from "../src/cloudwatch/insight-rules.ts";
 import { test } from "node:test";
 import { cbor, dateToTag } from "@smithy/core/cbor";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
@@ -58,10 +58,11 @@ const use = (key: string, minute: number, isThrottled = false): KeyUse => ({
 /** Accesses to 120 keys, in another hour. */
 const manyUses = Array.from({ length: 120 }, (_, number) => use(`key-${number}`, 600));
 const others = { StartTime: start / 1000 + 36_000, EndTime: start / 1000 + 36_600 };
-const insights: InsightDeps = {
+const logged: InsightDeps = {
   follower: { map: () => ({ tables: [table] }) as unknown as ClusterMap },
   recorder: { keyUses: () => [use("a", 0), use("b", 0), use("b", 0, true), use("b", 1), use("a", 99), ...manyUses] },
 };
+const insights: Insights = { ...logged, counts: async (...range) => loggedCounts(logged, ...range) };
 
 function send(request: Pick<ServiceRequest, "headers" | "body"> & { readonly path?: string }) {
   const metrics = {

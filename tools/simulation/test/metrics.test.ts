@@ -115,6 +115,36 @@ test("a report of Contributor Insights names a key by its values, as CloudWatch 
   assert.deepEqual([KeyLabels, Contributors[0].Keys], [["id"], ["router-1-0"]]);
 });
 
+test("a report of Contributor Insights counts each request of every router once, also after a restart", async () => {
+  const cluster = await startSmallCluster(undefined, { routers: 2 });
+  const input = { TableName: "things", ContributorInsightsAction: "ENABLE" };
+  const enabling = cluster.world.request("router-1", "UpdateContributorInsights", input, {});
+  await within(cluster.world, 20_000, enabling, "no response");
+  const [{ Name: RuleName }] = (await ask(cluster, "router-1", "DescribeInsightRules", {})).InsightRules;
+  // The cluster's first items were written in an earlier minute.
+  await sleepMinutes(cluster, 1);
+  const StartTime = cluster.world.wallNow() / 1000;
+  const totalsAt = async (router: string) => {
+    const { AggregateValue, Contributors } = await ask(cluster, router, "GetInsightRuleReport", {
+      RuleName,
+      Period: 60,
+      StartTime,
+    });
+    return [AggregateValue, Contributors[0].Keys, Contributors[0].ApproximateAggregateValue];
+  };
+  await write(cluster, "router-1", 2);
+  for (const count of [1, 2, 3]) await write(cluster, "router-2", count);
+  await sleepMinutes(cluster, 2);
+  for (const router of routers) assert.deepEqual(await totalsAt(router), [8, ["router-2-0"], 3], router);
+  await write(cluster, "router-2", 1);
+  assert.deepEqual(await totalsAt("router-2"), [9, ["router-2-0"], 4]);
+  await sleepMinutes(cluster, 2);
+  cluster.world.crashRouter("router-2");
+  cluster.world.startRouter("router-2");
+  await sleepMinutes(cluster, 1);
+  for (const router of routers) assert.deepEqual(await totalsAt(router), [9, ["router-2-0"], 4], router);
+});
+
 test("an alarm is evaluated each minute by one router, and every router reports its state", async () => {
   const cluster = await startSmallCluster(undefined, { routers: 2 });
   await sleepMinutes(cluster, 2);

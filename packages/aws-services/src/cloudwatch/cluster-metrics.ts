@@ -4,7 +4,8 @@ import type { Logger } from "@azimuth/foundation/logger.ts";
 import { StoredSeries } from "./stored-series.ts";
 import type { SystemTableDeps } from "@azimuth/cluster/client/system-table.ts";
 import { MetricsTable } from "./metrics-table.ts";
-import type { InsightDeps } from "./insight-rules.ts";
+import { StoredKeyUses } from "./stored-key-uses.ts";
+import type { InsightDeps, Insights } from "./insight-rules.ts";
 import type { MinuteSeries } from "../metrics/minute-series.ts";
 import { Alarms } from "./alarms.ts";
 import type { MetricsSource } from "./points.ts";
@@ -21,7 +22,7 @@ export interface ClusterMetrics {
   readonly clock: Clock;
   readonly metrics: MetricsSource;
   readonly alarms: Alarms;
-  readonly insights: InsightDeps;
+  readonly insights: Insights;
 }
 
 export function openClusterMetrics(deps: ClusterMetricsDeps): ClusterMetrics & { readonly metrics: StoredSeries } {
@@ -30,5 +31,6 @@ export function openClusterMetrics(deps: ClusterMetricsDeps): ClusterMetrics & {
   const metrics = new StoredSeries({ ...deps, table });
   const alarms = new Alarms({ ...deps, metrics, table });
   series.onClose(() => alarms.minuteClosed());
-  return { clock, metrics, alarms, insights: deps };
+  const keyUses = new StoredKeyUses({ ...deps, table });
+  return { clock, metrics, alarms, insights: { ...deps, counts: (...range) => keyUses.counts(...range) } };
 }

@@ -1,7 +1,8 @@
 // Contributor Insights reports for the rules that DynamoDB creates: the most accessed or most throttled keys in a time
-// range. They are computed from this router's request log, which holds its last 20,000 requests and no index keys.
+// range. They are computed from the routers' request logs (stored-key-uses.ts), which have no index keys.
 import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
 import { optionalSyncMs, type SyncMap } from "@azimuth/cluster/map/map-sync.ts";
+import type { ClusterMap } from "@azimuth/cluster/map/cluster-map.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import { insightRules, type InsightRule } from "@azimuth/operations/tables/contributor-insights.ts";
@@ -23,15 +24,26 @@ export interface InsightDeps {
   readonly recorder: { keyUses(table: TableDefinition, of: InsightRule["of"]): Iterable<KeyUse> };
 }
 
+export interface KeyCount {
+  /** Undefined for the sum of a minute's rarest keys. */
+  readonly key: readonly string[] | undefined;
+  readonly at: number;
+  readonly count: number;
+}
+
+export interface Insights extends Omit<InsightDeps, "recorder"> {
+  counts(rule: Rule, from: number, to: number): Promise<readonly KeyCount[]>;
+}
+
 const contributorsDefault = 10;
 const contributorsMax = 100;
 
-interface Rule {
+export interface Rule {
   readonly table: TableDefinition;
   readonly rule: InsightRule;
 }
 
-export async function describeInsightRules(deps: InsightDeps): Promise<object> {
+export async function describeInsightRules(deps: Insights): Promise<object> {
   const schema = '{"Name":"CloudWatchLogRule","Version":1}';
   return {
     InsightRules: (await rulesOf(deps)).map(({ rule }) => ({
@@ -44,7 +56,7 @@ export async function describeInsightRules(deps: InsightDeps): Promise<object> {
   };
 }
 
-export async function getInsightRuleReport(deps: InsightDeps, input: Members): Promise<object> {
+export async function getInsightRuleReport(deps: Insights, input: Members): Promise<object> {
   const name = textIn(input, "RuleName");
   const found = (await rulesOf(deps)).find(({ rule }) => rule.name === name);
   if (found === undefined) throw new DynamoDbException("ResourceNotFoundException", `There is no rule ${name}`, 404);
@@ -59,41 +71,50 @@ export async function getInsightRuleReport(deps: InsightDeps, input: Members): P
   const [from = 0, to = Infinity] = [timeIn(input, "StartTime"), timeIn(input, "EndTime")];
   const periodMs = Math.max(60, numberIn(input, "Period") ?? 60) * 1000;
   const most = Math.min(contributorsMax, numberIn(input, "MaxContributorCount") ?? contributorsDefault);
-  const byKey = new Map<string, KeyUse[]>();
-  for (const use of deps.recorder.keyUses(table, rule.of)) {
-    if (use.at < from || use.at >= to || (rule.counts === "throttled" && !use.isThrottled)) continue;
-    const text = JSON.stringify(use.key);
-    const uses = byKey.get(text);
-    if (uses === undefined) byKey.set(text, [use]);
-    else uses.push(use);
-  }
-  const contributors = [...byKey].toSorted(([, left], [, right]) => right.length - left.length);
+  const counts = await deps.counts(found, from, to);
+  const named = counts.filter(({ key }) => key !== undefined);
+  const contributors = [...Map.groupBy(named, ({ key }) => JSON.stringify(key)).values()]
+    .map((ofKey) => ({ ofKey, total: sumOf(ofKey) }))
+    .toSorted((left, right) => right.total - left.total);
   const { partition, sort } = table.key;
   return {
     KeyLabels: [partition.name, ...(rule.of === "item" && sort ? [sort.name] : [])],
     AggregationStatistic: "Sum",
-    AggregateValue: contributors.reduce((sum, [, uses]) => sum + uses.length, 0),
+    AggregateValue: sumOf(counts),
     ApproximateUniqueCount: contributors.length,
-    Contributors: contributors.slice(0, most).map(([, uses]) => ({
-      Keys: uses[0]!.key,
-      ApproximateAggregateValue: uses.length,
-      Datapoints: pointsOf(uses, periodMs),
+    Contributors: contributors.slice(0, most).map(({ ofKey, total }) => ({
+      Keys: ofKey[0]!.key,
+      ApproximateAggregateValue: total,
+      Datapoints: pointsOf(ofKey, periodMs),
     })),
   };
 }
 
-function pointsOf(uses: readonly KeyUse[], periodMs: number): readonly object[] {
-  const byPeriod = Map.groupBy(uses, ({ at }) => Math.floor(at / periodMs) * periodMs);
-  return [...byPeriod]
-    .toSorted(([left], [right]) => left - right)
-    .map(([at, { length }]) => ({ Timestamp: new Date(at), ApproximateValue: length }));
+/** Returns a count of 1 for each access in this router's log that the rule counts, from `from` until before `to`. */
+export function loggedCounts({ recorder }: InsightDeps, { table, rule }: Rule, from: number, to: number): KeyCount[] {
+  return [...recorder.keyUses(table, rule.of)]
+    .filter(({ at, isThrottled }) => at >= from && at < to && (rule.counts !== "throttled" || isThrottled))
+    .map(({ key, at }) => ({ key, at, count: 1 }));
 }
 
-async function rulesOf({ follower, syncMap }: InsightDeps): Promise<readonly Rule[]> {
+function pointsOf(counts: readonly KeyCount[], periodMs: number): readonly object[] {
+  const byPeriod = Map.groupBy(counts, ({ at }) => Math.floor(at / periodMs) * periodMs);
+  return [...byPeriod]
+    .toSorted(([left], [right]) => left - right)
+    .map(([at, ofPeriod]) => ({ Timestamp: new Date(at), ApproximateValue: sumOf(ofPeriod) }));
+}
+
+function sumOf(counts: readonly KeyCount[]): number {
+  return counts.reduce((sum, { count }) => sum + count, 0);
+}
+
+async function rulesOf({ follower, syncMap }: Insights): Promise<readonly Rule[]> {
   await syncMap?.(optionalSyncMs);
-  return follower
-    .map()
-    .tables.flatMap((table) =>
-      (table.insights ?? []).flatMap((insights) => insightRules(table, insights).map((rule) => ({ table, rule }))),
-    );
+  return rulesIn(follower.map());
+}
+
+export function rulesIn({ tables }: ClusterMap): readonly Rule[] {
+  return tables.flatMap((table) =>
+    (table.insights ?? []).flatMap((insights) => insightRules(table, insights).map((rule) => ({ table, rule }))),
+  );
 }

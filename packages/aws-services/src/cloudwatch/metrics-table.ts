@@ -1,4 +1,5 @@
-// The system table that stores metrics and alarms. It is created on the first use of CloudWatch's API.
+// The system table that stores metrics and alarms. It is created on the first use of CloudWatch's API, or for the
+// counts of Contributor Insights.
 import { SystemTable, type SystemTableDeps } from "@azimuth/cluster/client/system-table.ts";
 
 export class MetricsTable extends SystemTable {

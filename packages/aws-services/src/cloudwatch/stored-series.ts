@@ -22,7 +22,7 @@ export interface StoredSeriesDeps {
 const minutesPerHour = 60;
 const retentionSeconds = 15 * 86_400;
 /** The maximum characters of samples in one item, which is limited to 400 KB. */
-const charactersMax = 300_000;
+export const charactersMax = 300_000;
 const hoursAtOnce = 8;
 /** How long a shutdown waits for the last minute to be stored, which needs a quorum. */
 const lastStoreMsMax = 1000;
@@ -84,7 +84,7 @@ export class StoredSeries {
 
   async #write(minute: number, samples: Minute): Promise<void> {
     const { table } = this.#deps;
-    const expires = { N: String(Math.floor((minute * minuteMs) / 1000) + retentionSeconds) };
+    const expires = expiryOf(minute);
     for (const [part, text] of partsOf(samples).entries()) {
       await table.put(hourOf(minute), `${minute}/${this.#process}/${part}`, { samples: { S: text }, expires });
     }
@@ -100,28 +100,45 @@ export class StoredSeries {
     const found = new Map<number, Map<string, Sample>>();
     const own = series.minutes(first, last);
     for (const [minute, samples] of own) found.set(minute, new Map(samples));
-    // Nothing older than the retention period exists.
-    const from = Math.max(first, series.present - retentionSeconds / 60);
-    const until = Math.min(last, series.present);
-    const hours: string[] = [];
-    for (let minute = from - (from % minutesPerHour); minute <= until; minute += minutesPerHour) {
-      hours.push(hourOf(minute));
-    }
-    for (let at = 0; at < hours.length; at += hoursAtOnce) {
-      const items = await Promise.all(hours.slice(at, at + hoursAtOnce).map((hour) => table.read(hour)));
-      for (const item of items.flat()) {
-        const [name = "", ...process] = textOf(item, "at").split("/");
-        const minute = Number(name);
-        const isOwn = process.slice(0, 2).join("/") === this.#process && own.has(minute);
-        if (minute >= first && minute <= last && !isOwn) add(found, minute, textOf(item, "samples"));
-      }
+    for (const item of await readHours(table, { prefix: "", first, last, present: series.present })) {
+      const [name = "", ...process] = textOf(item, "at").split("/");
+      const minute = Number(name);
+      const isOwn = process.slice(0, 2).join("/") === this.#process && own.has(minute);
+      if (minute >= first && minute <= last && !isOwn) add(found, minute, textOf(item, "samples"));
     }
     return found;
   }
 }
 
-function hourOf(minute: number): string {
+interface Hours {
+  /** The start of their partition keys. */
+  readonly prefix: string;
+  readonly first: number;
+  readonly last: number;
+  readonly present: number;
+}
+
+/** Returns the items of the hours that contain the minutes from `first` to `last`. */
+export async function readHours(table: StoredSeriesDeps["table"], { prefix, first, last, present }: Hours) {
+  // Nothing older than the retention period exists.
+  const from = Math.max(first, present - retentionSeconds / 60);
+  const hours: string[] = [];
+  for (let minute = from - (from % minutesPerHour); minute <= Math.min(last, present); minute += minutesPerHour) {
+    hours.push(`${prefix}${hourOf(minute)}`);
+  }
+  const pages = [];
+  for (let at = 0; at < hours.length; at += hoursAtOnce) {
+    pages.push(...(await Promise.all(hours.slice(at, at + hoursAtOnce).map((hour) => table.read(hour)))));
+  }
+  return pages.flat();
+}
+
+export function hourOf(minute: number): string {
   return `hour/${Math.floor(minute / minutesPerHour)}`;
+}
+
+export function expiryOf(minute: number): { readonly N: string } {
+  return { N: String(Math.floor((minute * minuteMs) / 1000) + retentionSeconds) };
 }
 
 function partsOf(samples: Minute): readonly string[] {

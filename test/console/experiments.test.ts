@@ -194,6 +194,14 @@ test("an experiment needs the login and the console's origin, and can be stopped
   assert.equal((await view()).failed?.error, "The experiment was stopped before a run had finished.");
 });
 
+test("a finished experiment has a report", async (context) => {
+  const { request, view } = await startConsole(context, 'import os from "node:os"; os.setPriority = () => {};');
+  await request("", { ...long, text: tiny });
+  await until("the experiment ends", async () => !(await view()).running);
+  assert.equal((await view()).failed?.error, undefined);
+  assert.match(await (await request("/report/1.html")).text(), /distance/);
+});
+
 test("an experiment that exceeds the console's memory limit is refused", async (context) => {
   const { request, view } = await startConsole(context, "process.constrainedMemory = () => 256 << 20;");
   await request("", { ...long, text: tiny });

@@ -82,7 +82,7 @@ async function resultOf(child: ChildProcess, folder: string): Promise<CommandRes
   const refusal = /^azimuth: (.+)/m.exec(errorOutput)?.[1];
   if (refusal !== undefined) return { kind: "error", error: refusal.replace(join(folder, fileName), "The file") };
   // An experiment that failed or was stopped has reports too, so the exit code decides nothing.
-  const reports = (await readdir(folder)).filter((file) => file !== fileName);
+  const reports = (await readdir(folder)).filter((file) => file !== fileName && !file.startsWith("."));
   if (reports.length === 0 || child.signalCode !== null) {
     throw new Error(`its process exited with ${child.signalCode ?? `code ${child.exitCode}`}`);
   }

@@ -91,10 +91,9 @@ export function deleteLocalCluster(directory: string): readonly string[] {
     removeOwnEntries(records, [{ name: /^\.gitignore$/, isOwn: (path) => startOfFile(path) === recordsIgnoreText }]);
     removeIfEmpty(records);
   }
-  // Git must not begin to see the key of the user's own certificates.
   const mark = join(directory, ".gitignore");
   const isOwnMark = isOwnIgnoreFile(mark);
-  if (isOwnMark && !kept.some((path) => path.startsWith(`tls${sep}`))) rmSync(mark);
+  if (isOwnMark && !needsMark(directory, kept)) rmSync(mark);
   removeIfEmpty(directory);
   return kept.filter((path) => !(path === ".gitignore" && isOwnMark) && entryAt(join(directory, path)));
 }
@@ -114,10 +113,19 @@ export function removeNodeFolder(folder: string): void {
   removeIfEmpty(folder);
 }
 
-/** Returns whether the archive folder holds backups or data for point-in-time recovery. */
+/** Returns whether a reset would delete backups or data for point-in-time recovery. It leaves a linked archive. */
 export function hasArchives(directory: string): boolean {
   const folder = join(directory, archiveFolder);
-  return existsSync(folder) && readdirSync(folder).some((name) => uuid.test(name));
+  return entryAt(folder)?.isDirectory() === true && readdirSync(folder).some((name) => uuid.test(name));
+}
+
+/**
+ * Git must not begin to see the key of the user's own certificates. Files that are left in the folders of a cluster
+ * that had the directory to itself, such as an export in its archive, must not keep the next cluster out.
+ */
+function needsMark(directory: string, kept: readonly string[]): boolean {
+  if (kept.some((path) => path.startsWith(`tls${sep}`))) return true;
+  return ignoresAll(directory) && kept.some((path) => path.includes(sep) || path === archiveFolder);
 }
 
 /** A log may begin with the output of a crash. In a project's own folder, it may begin with the user's lines. */

@@ -12,7 +12,7 @@ test("the entry point deletes the lock of a killed start, and no file of the use
   const data = mkdtempSync(join(tmpdir(), "azimuth-entrypoint-"));
   context.after(() => rmSync(data, { recursive: true }));
   writeFileSync(join(data, "lock-4"), "1 node /azimuth/packages/cli/src/main.ts serve --data /data ");
-  for (const name of ["lock-1", "lock-design.md"]) writeFileSync(join(data, name), "12 doors\n");
+  for (const name of ["lock-1", "lock-design.md"]) writeFileSync(join(data, name), "12 chairs\n");
   const script = readFileSync(join(import.meta.dirname, "../entrypoint"), "utf8")
     .replace(/^node=.*/m, "node=true")
     .replaceAll(" /data", ' "$DATA"');

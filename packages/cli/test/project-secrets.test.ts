@@ -45,6 +45,22 @@ test("the secrets come from every file that the project's programs may read, how
   assert.equal(secrets.removeFrom("put-1-token-here"), "put-1-token-here");
 });
 
+test("a value with escapes is masked as each kind of program reads it", (context) => {
+  const readByWritten = {
+    "Summer\\$2024": "Summer$2024",
+    Autumn$$2024: "Autumn$2024",
+    "Winter\\ and\\&2024": "Winter and&2024",
+    "'Spring'\\''s2024' # remark": "Spring's2024",
+    '"Easter"2024"': 'Easter"2024',
+    '"Advent\\t2024"': "Advent\t2024",
+  };
+  const lines = Object.keys(readByWritten).map((written) => `DB_PASSWORD=${written}`);
+  const url = "DATABASE_URL=postgres://app:Harvest\\$2024@db/shop";
+  const secrets = projectSecrets(projectWith(context, { ".env": [...lines, url].join("\r\n") }));
+  for (const read of [...Object.values(readByWritten), "Harvest$2024"]) assert.equal(secrets.removeFrom(read), "***");
+  assert.equal(secrets.removeFrom("a remark"), "a remark");
+});
+
 test("a failure file refers to the secrets among the parameters, and a wrong reference is an error", (context) => {
   const source = "load: { params: { a/b: [marked-1], size: 3, name: plain } }\nvary: { load.params.c: [x-marked-1] }\n";
   const project = projectWith(context, { ".env": "A_TOKEN=marked-1", "own.yaml": source });

@@ -18,6 +18,9 @@ const envFileOption = new RegExp(
     String.raw`(?:\\?"([^"]+?)\\?"|'([^']+)'|([^\s"';&]+))`,
   "gi",
 );
+/** A part of a shell's word: an escaped character, a quoted text or a plain one. */
+const shellPart = /\\.|'[^']*'|"(?:\\.|[^"\\])*"|[^\s\\'"]+/gy;
+const controlByLetter: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t" };
 
 /** Returns the variables of all files in and near `folder`, and of those that `commands` or npm's scripts name. */
 export function projectSettings(folder: string, commands: readonly string[] = []): readonly Setting[] {
@@ -43,18 +46,35 @@ export function envFilesIn(folder: string): readonly string[] {
     .sort();
 }
 
-/** Parsers differ over a `#` within a value and over a repeated name, so each reading is returned. */
+/** Parsers differ over quotes, escapes, a `#` within a value and a repeated name, so each reading is returned. */
 export function settingsIn(path: string): readonly Setting[] {
   // A password manager may provide a pipe of this name, which a read would wait for or drain.
   const text = isFile(path) ? readText(path) : "";
   const lines = [...text.matchAll(/^[ \t]*(?:export +)?([\w.-]+)[ \t]*[=:][ \t]*(\S.*)$/gm)];
   return [
     ...Object.entries(parseEnv(text)).map(([name, value = ""]): Setting => [name, value]),
-    ...lines.map(([, name = "", rest = ""]): Setting => {
-      const quoted = /^(["'])((?:\\.|(?!\1)[^\\])*)\1/.exec(rest)?.[2];
-      return [name, quoted?.replaceAll(/\\(["'\\$])/g, "$1") ?? rest.replace(/^["'`].*|\s#.*/s, "").trim()];
-    }),
+    ...lines.flatMap(([, name = "", rest = ""]) => readingsOf(rest).map((value): Setting => [name, value])),
   ];
+}
+
+/** Returns what dotenv, dotenv-expand, python-dotenv, Compose and a shell make of the text after the `=`. */
+function readingsOf(rest: string): readonly string[] {
+  const written = rest.replace(/\s#.*/s, "").trim();
+  const quoted = /^(["'])((?:\\.|(?!\1)[^\\])*)\1/.exec(rest)?.[2];
+  const unwrapped = /^(["'`])(.*)\1$/.exec(written)?.[2];
+  const isShellWord = written.replaceAll(shellPart, "") === "";
+  const readings = [
+    quoted?.replaceAll(/\\(["'\\$])/g, "$1"),
+    quoted?.replaceAll(/\\(["'\\nrt])/g, (_, character: string) => controlByLetter[character] ?? character),
+    unwrapped ?? (/^["'`]/.test(written) ? undefined : written),
+    isShellWord ? written.replaceAll(shellPart, withoutShellQuotes) : undefined,
+  ].filter((value) => value !== undefined);
+  return [...new Set(readings.flatMap((value) => [value, value.replaceAll(/[\\$]\$/g, "$")]))];
+}
+
+function withoutShellQuotes(part: string): string {
+  if (part.startsWith("'")) return part.slice(1, -1);
+  return part.startsWith('"') ? part.slice(1, -1).replaceAll(/\\(["\\$`])/g, "$1") : part.replace(/^\\/, "");
 }
 
 /** Returns the folders up to the root of the repository, or none outside a repository. */

@@ -69,6 +69,7 @@ test("decimals are numbers as programs and people write them", async () => {
   for (const [cells, numbers] of [
     ["12.75 980.0 3.5", "12.75 980 3.5"],
     ["12.75 980.00 3.5 7", "12.75 980 3.5 7"],
+    ["0.5 -7.56480581685e-05 1e-07 2.5E-3", "0.5 -0.0000756480581685 0.0000001 0.0025"],
     ["1.10 1.25 7", "1.1 1.25 7"],
     ["1.10 1.9 4.05", "1.1 1.9 4.05"],
     ["1.10 1.9 -2.5", "1.1 1.9 -2.5"],
@@ -79,6 +80,7 @@ test("decimals are numbers as programs and people write them", async () => {
       assert.deepEqual(await read({ A: cells.split(" ") }, {}, separator), { A, notes: [] });
   }
   assert.deepEqual((await read({ A: ["12345678901234567890"] }))["A"], ["S 12345678901234567890"]);
+  await assert.rejects(read({ A: ["3E-12", "4E-10"] }), /3E-12 can be the number/);
 });
 
 test("beside decimal commas, points are in numbers only between thousands", async () => {

@@ -29,7 +29,7 @@ function pattern(group: string, decimal: string): RegExp {
 
 export function readCellNumber(cell: string, mark: DecimalMark): CellNumber | undefined {
   const match = patterns[mark].exec(cell);
-  if (match === null) return undefined;
+  if (match === null) return readSmallNumber(cell, mark);
   const [, minus = "", simple, grouped, separator, decimals = ""] = match;
   const whole = simple ?? (grouped as string).replaceAll(/\D/g, "");
   const digits = whole + decimals;
@@ -42,6 +42,15 @@ export function readCellNumber(cell: string, mark: DecimalMark): CellNumber | un
     isSpaced: separator === " ",
     decimals: decimals.length,
   };
+}
+
+/** Reads a fraction as programs write it: 7.5e-05 or 1e-07. A cell such as 3E-12 may be the name of a room. */
+function readSmallNumber(cell: string, mark: DecimalMark): CellNumber | undefined {
+  const [, minus, first, ownMark = mark, rest = "", exponent] =
+    /^(-?)([1-9])(?:([.,])(\d{1,30})[eE]|e)-(0?[1-9]|[1-9]\d)$/.exec(cell) ?? [];
+  if (exponent === undefined || ownMark !== mark) return undefined;
+  const decimals = `${"0".repeat(Number(exponent) - 1)}${first}${rest}`;
+  return { plain: `${minus}0.${decimals}`, isGrouped: false, isSpaced: false, decimals: decimals.length };
 }
 
 /** Detects scientific notation such as 4.9E+10, in which a spreadsheet may have lost digits. */

@@ -65,7 +65,7 @@ export class ColumnGuess {
     if (isWord(text)) return void (this.#text = { row, text });
     const point = readCellNumber(text, ".");
     const comma = readCellNumber(text, ",");
-    if (isShortened(text)) {
+    if (point === undefined && comma === undefined && isShortened(text)) {
       const number = Number(text.replace(",", "."));
       this.#doubtful ??= { cell: { row, text }, choices: [`the number ${number}`, "text"] };
       return void this.#numbers++;

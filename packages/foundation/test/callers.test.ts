@@ -88,6 +88,19 @@ test("connections beyond the first chunk of the table are found, each only once"
   assert.deepEqual(new Set(sockets.map(callerOf)), new Set([owner]));
 });
 
+test("lookups end in the order in which they began, so concurrent requests keep theirs", async (context) => {
+  const { port, next } = await listen(context, "127.0.0.1");
+  const sockets: Socket[] = [];
+  for (let count = 0; count < 20; count++) {
+    connect({ host: "127.0.0.1", port }).on("error", () => undefined);
+    // The table may list the sockets in the order of their ports.
+    sockets.splice(count % 2 === 0 ? 0 : count, 0, await next());
+  }
+  const ended: number[] = [];
+  await Promise.all(sockets.map((socket, at) => Promise.resolve(callerOf(socket)).then(() => ended.push(at))));
+  assert.deepEqual(ended, [...sockets.keys()]);
+});
+
 test(
   "a relay gets all of its owner's bytes, even if it reads late, and none of another user's",
   needsRoot,

@@ -16,6 +16,7 @@ interface Lookup {
   readonly keys: readonly string[];
   readonly resolve: (user: number | undefined) => void;
   scans: number;
+  user?: number;
 }
 
 const tables = ["/proc/net/tcp", "/proc/net/tcp6"] as const;
@@ -77,7 +78,7 @@ function listed(address: Buffer, port: number): string {
 async function scanForWaiting(): Promise<void> {
   isScanning = true;
   while (waiting.length > 0) {
-    const missing = new Set(waiting);
+    const [lookups, missing] = [waiting, new Set(waiting)];
     waiting = [];
     const lookupsByKey = new Map<string, Lookup[]>();
     for (const lookup of missing) {
@@ -85,7 +86,7 @@ async function scanForWaiting(): Promise<void> {
     }
     const search = (lines: string): boolean => {
       for (const [, key = "", user] of lines.matchAll(openSocket)) {
-        for (const lookup of lookupsByKey.get(key) ?? []) if (missing.delete(lookup)) lookup.resolve(Number(user));
+        for (const lookup of lookupsByKey.get(key) ?? []) if (missing.delete(lookup)) lookup.user = Number(user);
       }
       return missing.size > 0;
     };
@@ -94,9 +95,10 @@ async function scanForWaiting(): Promise<void> {
       // A machine without IPv6 lacks its table. After any other failure, the sockets have no known owner.
       if (isWanted) await readTable(table, search).catch(() => undefined);
     }
-    for (const lookup of missing) {
-      if (++lookup.scans < scansMax) waiting.push(lookup);
-      else lookup.resolve(undefined);
+    // The order of the table would shuffle the first requests of concurrent connections.
+    for (const lookup of lookups) {
+      if (lookup.user === undefined && ++lookup.scans < scansMax) waiting.push(lookup);
+      else lookup.resolve(lookup.user);
     }
   }
   isScanning = false;

@@ -270,8 +270,9 @@ async function useCommand({ folder, node }: Place): Promise<void> {
     client.destroy();
     assert.match(await azimuth("status"), /az-2 +node-2 +killed/);
     assert.match(await azimuth("restart", "az-2"), /^node-2 running$/m);
-    assert.equal((await fetch(`http://127.0.0.1:${ports.console}/page.js`)).status, 200);
-    assert.equal((await fetch(`http://127.0.0.1:${ports.console}/lab/worker.js`)).status, 200);
+    // On macOS and Windows the printed address has the login.
+    const link = /^ +console +(\S+)/m.exec(started)?.[1];
+    for (const file of ["page.js", "lab/worker.js"]) assert.equal((await fetch(`${link}/${file}`)).status, 200);
   } finally {
     assert.match(await azimuth("stop"), /^Stopped node-1/);
   }

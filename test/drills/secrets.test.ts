@@ -36,7 +36,7 @@ const textByFile = {
   }),
   "search.yaml": JSON.stringify({
     name: "search",
-    load: { script: "program.mjs", rate: 10, params: { token: "marked-param1" } },
+    load: { script: "program.mjs", rate: 10, params: { token: "marked-param1", password: "markedword" } },
     ...timing,
     steps: [{ fault: "random", kinds: ["lost-response"], for: "3s" }],
     repeat: 2,

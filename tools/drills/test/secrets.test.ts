@@ -186,6 +186,8 @@ test("each value of a .env file is a secret, unless it has the name or the form 
     OWNER=ada@example.org
     ACCENT=#1a2b3c
     WAIT=1500ms
+    ACCEPT=application/json
+    RETRY_ON=ProvisionedThroughputExceededException
     MAX_TOKENS=100000
     AUTH=disabled
     DB_PASSWORD=test
@@ -201,6 +203,23 @@ test("each value of a .env file is a secret, unless it has the name or the form 
     urls.map(([, value]) => secrets.removeFrom(value)),
     ["***", "postgres://app:***@db/app", "https://host/T0/***"],
   );
+});
+
+test("a plain word within a value of a .env file is no secret, unless it has the name of one", () => {
+  const settings = settingsOf('DB="Server=localhost;Database=orders;Password=swordfish"\nBANNER="Sorry, failed"');
+  const text = "orders failed at localhost with swordfish";
+  assert.equal(secretsOf({ settings }).removeFrom(text), "orders failed at localhost with ***");
+});
+
+test("a failure file keeps the paths that it needs, although a password is the name of their folder", () => {
+  const fileWith = (secret: string) => ({
+    load: {
+      script: "../shop-v2/a.mjs",
+      params: { script: secret, token: "{secret ../shop-v2/a.yaml#/load/params/a}" },
+    },
+  });
+  const masked = maskedFile("a.yaml", stringify(fileWith("shop-v2")), secretsOf({ keys: ["shop-v2"] }));
+  assert.deepEqual(parse(masked), fileWith("***"));
 });
 
 test("a short or a common password is masked only beside its name", () => {

@@ -1,6 +1,7 @@
 // Gives `azimuth simulate` one interface to both models, the simulated cluster and the capacity model: the runs to
 // perform, their estimated cost, and their reports.
 import type { Drill } from "@azimuth/drills/spec/drill.ts";
+import type { ScriptOptions } from "@azimuth/runs/loads/load-spec.ts";
 import { capacityMeasureNames } from "@azimuth/runs/measures/all-measures.ts";
 import type { CapacityFile } from "./capacity-file/capacity-file.ts";
 import type { InputFiles } from "./capacity-plan/input-files.ts";
@@ -34,6 +35,8 @@ export interface Simulation {
 export interface Additions {
   readonly real?: RealRuns | undefined;
   readonly explanations?: readonly Explanation[];
+  /** Returns a script's options, which the JSON report lists, without the secrets among them. */
+  readonly maskScript?: (script: ScriptOptions) => ScriptOptions;
 }
 
 export interface Report {
@@ -62,8 +65,16 @@ function ofCluster(drill: Drill): Simulation {
     cpuSeconds: estimateCpuSeconds(experiment),
     memoryBytes: estimateMemoryBytes(experiment),
     explain: (runs: readonly FinishedRun[], deps) => explainFailures(experiment, runs, deps),
-    report(runs: readonly FinishedRun[], source, { real, explanations = [] } = {}) {
-      const simulated = { ...summarize(experiment, runs), ...(explanations.length > 0 && { explanations }) };
+    report(
+      runs: readonly FinishedRun[],
+      source,
+      { real, explanations = [], maskScript = (script: ScriptOptions) => script } = {},
+    ) {
+      const points = experiment.points.map((point) =>
+        point.load?.script ? { ...point, load: { ...point.load, script: maskScript(point.load.script) } } : point,
+      );
+      const summary = summarize({ ...experiment, points }, runs);
+      const simulated = { ...summary, ...(explanations.length > 0 && { explanations }) };
       const results = real === undefined ? simulated : withCheck(simulated, real);
       const [html, csv] = [resultsHtml(results, source), runsCsv(results)];
       const json = resultsJson(results);

@@ -110,7 +110,7 @@ export async function runExperiment(context: CommandContext, command: RunExperim
   const { results, lead, textByExtension } = simulation.report(
     runs.map((run) => concealedRun(run, secrets)),
     shown.source,
-    { real, explanations: shown.explanations },
+    { real, explanations: shown.explanations, maskScript: (script) => concealed(script, secrets) },
   );
   keepOtherReports(context, path, "simulated");
   writeFiles(context, path, textByExtension);

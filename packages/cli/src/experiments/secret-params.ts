@@ -1,6 +1,7 @@
 // Keeps the secrets among a script's `params` out of a failure file. That file names the place in the experiment's file
 // at which each one stands, as in `{secret ../shop.yaml#/load/params/token}`, and a run reads it from there.
 import { dirname, resolve } from "node:path";
+import { secretReference } from "@azimuth/drills/evidence/conceal.ts";
 import { fileBytesMax } from "@azimuth/foundation/real-input-file.ts";
 import { visible } from "@azimuth/harness/data/item.ts";
 import type { ScriptOptions } from "@azimuth/runs/loads/load-spec.ts";
@@ -10,7 +11,6 @@ import { parse, stringify } from "yaml";
 import { CommandError } from "../command-error.ts";
 import { readTextFile } from "../read-file.ts";
 
-const reference = /^\{secret (.+)#((?:\/[^/#]*)+)\}$/;
 const paramsName = /(^|\.)params(\.|$)/;
 const referencesMax = 10;
 
@@ -24,7 +24,7 @@ export function withReferences(source: string, file: string, secrets: Secrets): 
     }
     if (typeof value !== "string" || !keys.some((key) => paramsName.test(key))) return value;
     // A reference in the experiment counts from another folder.
-    if (secrets.removeFrom(value) === value && !reference.test(value)) return value;
+    if (secrets.removeFrom(value) === value && !secretReference.test(value)) return value;
     isChanged = true;
     return `{secret ${file}#/${keys.map(encodeURIComponent).join("/")}}`;
   };
@@ -38,7 +38,7 @@ export function withSecrets(params: ScriptOptions["params"], folder: string): Sc
 }
 
 function valueOf(text: string, folder: string, depth: number): string {
-  const [, file, keys = ""] = reference.exec(text) ?? [];
+  const [, file, keys = ""] = secretReference.exec(text) ?? [];
   if (file === undefined) return text;
   const path = resolve(folder, file);
   const value = depth < referencesMax ? textAt(path, keys) : undefined;

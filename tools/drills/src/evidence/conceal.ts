@@ -32,6 +32,9 @@ const jsonString = /"[^"\\]*(?:\\.[^"\\]*)*"/g;
 /** A style sheet, a tag, or the text between tags. */
 const markupPart = /(<style>[^]*?<\/style>)|(<[^>]*>)|[^<]+/g;
 
+/** The file, and the place in it, from which a failure file reads a secret parameter. */
+export const secretReference = /^\{secret (.+)#((?:\/[^/#]*)+)\}$/;
+
 export interface GivenSecrets {
   readonly environment?: Readonly<Record<string, string | undefined>>;
   /** Each as NAME=VALUE. */
@@ -113,12 +116,14 @@ export function maskedFile(file: string, text: string, secrets: Secrets): string
   }
 }
 
-/** A value that begins with the mask needs quotes, and a long one may be folded. */
+/** A value that begins with the mask needs quotes, and a long one may be folded. The paths that a run needs stay. */
 function maskedYaml(text: string, masked: (part: string) => string): string {
   const document = parseDocument(text, { intAsBigInt: true });
   let isChanged = false;
+  const script = document.getIn(["load", "script"], true);
   visit(document, {
     Scalar(_, scalar) {
+      if (scalar === script || secretReference.test(String(scalar.value))) return;
       const value = typeof scalar.value === "string" ? masked(scalar.value) : scalar.value;
       if (!Object.is(value, scalar.value)) [scalar.value, isChanged] = [value, true];
     },

@@ -29,11 +29,15 @@ const settingName = new RegExp(
   "i",
 );
 const switchValue = /^(true|false|yes|no|on|off|none|null|enabled|disabled|required|optional|\d{1,3})$/i;
-/** A URL, a path, a host or a file, an email address, a colour, a quantity, a time or a reference to a variable. */
+/**
+ * A URL, a path, a host or a file, an email address, a colour, a quantity, a time, a reference to a variable, a media
+ * type or the name of an error.
+ */
 const settingValue = new RegExp(
   String.raw`^[a-z][\w+:-]*://|^([.~]+/|/[a-z_.-]+(/|$)|/[A-Z][a-z]+/|[A-Z]:\\)|^([\w.+-]+@)?[\w/.-]+\.[a-z]{1,12}$|^[a-z\d.-]+:\d{2,5}$|` +
     String.raw`^#[\da-fA-F]{6,8}$|^[\d.]{1,12} ?[a-zA-Z%]{1,7}$|^[\d\s*/,:.TZ+-]{1,19}$|` +
-    String.raw`^\d{4}-\d\d-\d\dT|^\$\{?\w+\}?$`,
+    String.raw`^\d{4}-\d\d-\d\dT|^\$\{?\w+\}?$|` +
+    String.raw`^(application|text|image|multipart)/[a-z.+-]+(; ?charset=[\w-]+)?$|^([A-Z][a-z]+)+(Exception|Error)$`,
 );
 const uuid = /[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/gi;
 /** A word of a command that is a path, whose folders may have random names. */

@@ -109,7 +109,9 @@ export class Secrets {
 
   #add(value: string, formsOf: (part: string) => readonly string[], source: Source, isSent = false): void {
     if (value.length < lengthMin || this.#names.has(value)) return;
-    for (const text of partsOf(value).flatMap((part) => [part, ...formsOf(part)])) {
+    // Nothing suggests that the plain words in a presumed secret, such as a connection string, are secrets too.
+    const parts = partsOf(value).filter((part) => source !== "presumed" || part === value || !isOrdinary(part));
+    for (const text of parts.flatMap((part) => [part, ...formsOf(part)])) {
       for (let start = 0; start < text.length; start += partLengthMax) {
         this.#keep(text.slice(start, start + partLengthMax), source, isSent);
       }

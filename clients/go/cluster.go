@@ -52,6 +52,7 @@ func Flags(flags ...string) Option {
 // New returns a cluster that no other test uses until t ends. Then the test's faults and writes are undone, and a later
 // test with the same options reuses the cluster. It stops when the process ends, even if the process is killed.
 // The first call also hides the user's AWS keys from the process, and sets a proxy that refuses the hosts of AWS.
+// New fails if Go ignores that proxy, because the process has sent an HTTP request before.
 //
 // Under `azimuth run` and `azimuth explore`, New waits for the cluster of that command, which has its own options.
 // A parallel test must therefore call t.Parallel before New.
@@ -70,7 +71,9 @@ func New(t testing.TB, options ...Option) *Cluster {
 	server, err := acquireServer(t, append(flags, tables...))
 	must(t, err)
 	guardProcess(t, server.cluster.variables)
-	return server.cluster.isolate(t, server.release)
+	cluster := server.cluster.isolate(t, server.release)
+	requireGuard(t)
+	return cluster
 }
 
 // Isolate returns the same cluster for a subtest, which sees the parent's data. When the subtest ends, its writes are

@@ -4,6 +4,8 @@
 package azimuthtest
 
 import (
+	"net/http"
+	"net/url"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -27,6 +29,8 @@ var guard struct {
 	// replaced has the user's own values.
 	replaced   variables
 	eventsFile string
+	// isProxyIgnored is true if net/http had read the proxy variables before they were replaced.
+	isProxyIgnored bool
 }
 
 // guardProcess also fails the test after a refusal, because the application may have swallowed the error.
@@ -41,6 +45,9 @@ func guardProcess(t testing.TB, changes variables) {
 				must(t, replaceVariable(name, value))
 			}
 		}
+		if proxy := changes["HTTPS_PROXY"]; proxy != nil {
+			guard.isProxyIgnored = !isProxyForAWS(*proxy)
+		}
 	}
 	earlier := len(refusedHosts())
 	t.Cleanup(func() {
@@ -49,6 +56,23 @@ func guardProcess(t testing.TB, changes variables) {
 				strings.Join(slices.Compact(hosts[earlier:]), ", "))
 		}
 	})
+}
+
+// isProxyForAWS asks net/http which proxy it would use, and sends nothing.
+func isProxyForAWS(proxy string) bool {
+	used, err := http.ProxyFromEnvironment(&http.Request{URL: &url.URL{Scheme: "https", Host: "amazonaws.com"}})
+	return err == nil && used != nil && used.String() == proxy
+}
+
+// requireGuard ends a test that could reach AWS. Nothing makes net/http read the proxy variables again.
+func requireGuard(t testing.TB) {
+	t.Helper()
+	guard.Lock()
+	defer guard.Unlock()
+	if guard.isProxyIgnored {
+		t.Fatalf("azimuth: requests to AWS cannot be refused, because the process sent an HTTP request before the " +
+			"first New; use `azimuth run -- go test`, call New before that request, or set AZIMUTH_ALLOW_AWS=1")
+	}
 }
 
 func replaceVariable(name string, value *string) error {

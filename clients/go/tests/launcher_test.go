@@ -3,7 +3,10 @@ package tests
 import (
 	"fmt"
 	"net"
+	"net/http"
+	"net/http/httptest"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"testing"
 
@@ -12,6 +15,9 @@ import (
 	"github.com/aws/aws-sdk-go-v2/config"
 	"github.com/aws/aws-sdk-go-v2/service/dynamodb"
 )
+
+// initialEnvironment lacks the variables that the first New sets.
+var initialEnvironment = os.Environ()
 
 func TestTheDefaultConfigurationReachesAClusterThatChecksSignatures(t *testing.T) {
 	cluster := azimuthtest.New(t, azimuthtest.Flags("--in-memory"))
@@ -37,6 +43,32 @@ func TestARequestToAWSFailsTheTestEvenIfTheErrorIsSwallowed(t *testing.T) {
 		toAWS := func(options *dynamodb.Options) { options.BaseEndpoint = aws.String("https://" + host) }
 		_ = addVisit(db, withoutRetries, toAWS)
 	}), "a request to "+host+" was refused")
+}
+
+func TestAnEarlierHTTPRequestFailsEachNewUnlessAWSIsAllowed(t *testing.T) {
+	// Only a new process has not yet read the proxy variables.
+	if os.Getenv("IS_NEW_PROCESS") == "" {
+		for _, allowsAWS := range []string{"", "1"} {
+			child := exec.Command(os.Args[0], "-test.v", "-test.run=^"+t.Name()+"$")
+			child.Env = append(initialEnvironment, "IS_NEW_PROCESS=1", "AZIMUTH_ALLOW_AWS="+allowsAWS)
+			output, _ := child.CombinedOutput()
+			contains(t, string(output), "\n--- PASS: "+t.Name())
+		}
+		return
+	}
+	server := httptest.NewServer(http.NotFoundHandler())
+	defer server.Close()
+	response, err := http.Get(server.URL)
+	equal(t, err, nil)
+	equal(t, response.Body.Close(), nil)
+	for range 2 {
+		failure := failureOf(t, func(t testing.TB) { azimuthtest.New(t) })
+		if os.Getenv("AZIMUTH_ALLOW_AWS") == "" {
+			contains(t, failure, "sent an HTTP request before the first New")
+		} else {
+			equal(t, failure, "")
+		}
+	}
 }
 
 func TestAFailedStartNamesItsCause(t *testing.T) {

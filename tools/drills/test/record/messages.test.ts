@@ -125,3 +125,11 @@ test("a HAR file may have a compressed body, encoded fields, and its cookies in 
   );
   assert.deepEqual([requests[0]?.headers["cookie"], requests[0]?.response.headers["set-cookie"]], ["s=1", ["s=1"]]);
 });
+
+test("the report names each field that gets a random value, which may have been a command", async () => {
+  const { send, requests } = userOf(accepting);
+  send("POST /chat", { message: "cancel my order", count: 2, password: "sun-shine-7" });
+  const { text, report } = await rehearse(requests, accepting);
+  assert.match(text, /message: "\{message\}"/);
+  assert.match(report, /random values, and it was not checked .*\n {2}POST \/chat: message\n\n1 of 1/);
+});

@@ -1,9 +1,10 @@
 // Says which of the recorded routes replay, and why the others do not.
 import { visibleLines } from "../../report/report-text.ts";
+import { optionOf, withUnderlying } from "./bindings.ts";
 import type { ObservedCall } from "./call-watcher.ts";
 import type { Use } from "./recording-index.ts";
 import { schemeOf } from "./request-template.ts";
-import type { Draft } from "./steps.ts";
+import { bindingsOf, type Draft, type DraftStep } from "./steps.ts";
 import { uploadBytesMax } from "./uploads.ts";
 
 const routesShownMax = 200;
@@ -38,9 +39,8 @@ export function rehearsalText({ index, journeys, sticky }: Draft, warnings: read
     index.secrets.removeFrom(
       [
         "",
-        ...lines.slice(0, routesShownMax).map((line) => `  ${line}`),
-        ...(lines.length > routesShownMax ? [`  and ${lines.length - routesShownMax} more`] : []),
-        "",
+        ...indented(lines),
+        ...describeReplaced(journeys.flat()),
         `${count} of ${routes.size} routes replay.`,
         ...sentence("No drill of this file checks these routes, which failed without any fault", broken),
         ...warnings,
@@ -64,6 +64,33 @@ export function rehearsalText({ index, journeys, sticky }: Draft, warnings: read
       ].join("\n"),
     ),
   );
+}
+
+/** Returns the lines of a list, and an empty line after it. */
+function indented(lines: readonly string[]): readonly string[] {
+  const more = lines.length > routesShownMax ? [`and ${lines.length - routesShownMax} more`] : [];
+  return [...[...lines.slice(0, routesShownMax), ...more].map((line) => `  ${line}`), ""];
+}
+
+/**
+ * Lists the fields that get fresh values, except passwords. A service that takes one for a command may make the same
+ * calls for a random text, so no rehearsal can show that the recorded value did not matter.
+ */
+function describeReplaced(steps: readonly DraftStep[]): readonly string[] {
+  const uses = steps
+    .filter(({ omission }) => omission === undefined)
+    .flatMap(bindingsOf)
+    .flatMap(withUnderlying)
+    .filter((binding) => optionOf(binding)?.kind === "fresh" && !binding.isPassword)
+    .map(({ use }) => use);
+  const lines = [...Map.groupBy(uses, ({ visit }) => visit.route)].map(([route, own]) => {
+    const names = own.map(({ place, name }) => (place === "path" ? "a part of the path" : name || "the body"));
+    return `${route}: ${[...new Set(names)].join(", ")}`;
+  });
+  const caution =
+    "These fields get random values, and it was not checked that the service treats those like yours. If one is a " +
+    "command or an option, put your value into the file:";
+  return lines.length === 0 ? [] : [caution, ...indented(lines)];
 }
 
 /** Returns a sentence for each gap in the comparison of calls. `made` are the calls of the file's steps. */

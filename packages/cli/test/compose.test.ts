@@ -54,6 +54,22 @@ test("the load balancer and the cluster take the places of the service and the e
   assert.match(output, /console will be at http:\/\/127.0.0.1:8090/);
 });
 
+test("on the instances' network, DynamoDB's host names lead to the agent, unless the project has them", async () => {
+  const own = "dynamodb.eu-west-1.amazonaws.com";
+  const { services } = await compose(
+    `${project}  tls: { image: own, networks: { back: { aliases: [${own}] } } }`,
+    "web",
+  );
+  const { aliases } = services["container-agent"].networks.azimuth;
+  assert.ok(services["web-1"].networks.includes("azimuth"));
+  assert.deepEqual(
+    ["dynamodb.us-east-1.amazonaws.com", "dynamodb.cn-north-1.amazonaws.com.cn", own].map((host) =>
+      aliases.includes(host),
+    ),
+    [true, true, false],
+  );
+});
+
 test("a service in a zone that has the name of an instance is told apart from that instance", async () => {
   const { services } = await compose(`${project}  instance-2: { image: own }`, "web", "--zone", "instance-2=az-1");
   assert.deepEqual(

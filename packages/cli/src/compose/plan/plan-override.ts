@@ -9,6 +9,7 @@ import { healthCommandOf } from "../project/service-facts.ts";
 import { conditionsOf, listOf, sharedFieldsOf, type ServiceDefinition } from "../project/service-fields.ts";
 import { asLiteral } from "../project/variables.ts";
 import { sharedNetwork } from "./cluster-services.ts";
+import { dynamoDbHosts } from "./dynamodb-hosts.ts";
 import { clientVariablesOf, planCluster } from "./plan-cluster.ts";
 import { planInstances } from "./plan-instances.ts";
 import {
@@ -51,8 +52,13 @@ export function planOverride(request: OverrideRequest): readonly PlannedService[
     { name: "azimuth", comment: "The command line.", fields: { ...own("azimuth"), environment } },
     {
       name: agentName,
-      comment: "It signals the containers that join it, and passes on their DynamoDB calls.",
-      fields: { ...agent, command: agent.command?.replace(/--port .*/, `--port ${port} --to ${host}:${port}${held}`) },
+      comment:
+        "It signals the containers that join it, and passes on their DynamoDB calls. Its aliases keep those from AWS.",
+      fields: {
+        ...agent,
+        command: agent.command?.replace(/--port .*/, `--port ${port} --to ${host}:${port}${held}`),
+        networks: { [sharedNetwork]: { aliases: dynamoDbHosts(request.active) } },
+      },
     },
     ...planCluster(request),
   ];

@@ -17,6 +17,8 @@ export interface ClusterChoice {
   readonly where: Where;
   /** The cluster that was started for this drill. */
   readonly temporary?: ClusterFacts & Pick<LaunchedCluster, "fetchJson">;
+  /** True if that cluster has the user's data directory, which remains. */
+  readonly keepsData?: boolean;
   /** The start options for a temporary cluster. If they were typed, they ask for one although another is running. */
   readonly start?: { readonly options: ClusterOptions; readonly isTyped: boolean };
 }

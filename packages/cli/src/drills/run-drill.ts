@@ -305,7 +305,7 @@ export interface OpenedCluster {
 
 async function openDeps(
   context: CommandContext,
-  { where, temporary }: ClusterChoice,
+  { where, temporary, keepsData }: ClusterChoice,
 ): Promise<OpenedCluster & { readonly deps: ClusterDeps }> {
   const { invocation, environment } = context;
   const directory = dataDirectory(invocation, where.data);
@@ -337,7 +337,8 @@ async function openDeps(
   const sources = { ...cluster, nodes: [...cluster.nodes], omitsLongPages: true };
   const deps = depsOfCluster(own, sources, findService(invocation, environment, where));
   const nodes = temporary && nodeChangesOf(context, directory, sources);
-  return { deps: { ...deps, readEvents, nodes }, console: { url: cluster.console, login } };
+  const discardsData = temporary !== undefined && !keepsData;
+  return { deps: { ...deps, readEvents, nodes, discardsData }, console: { url: cluster.console, login } };
 }
 
 async function watchDrill(

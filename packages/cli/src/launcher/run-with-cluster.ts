@@ -45,7 +45,7 @@ export async function runWithCluster(context: CommandContext, run: RunCommand): 
     const { runDrill } = await import("../drills/run-drill.ts");
     const where = { console: undefined, data: cluster.directory };
     const { parameters } = request.options;
-    const options = { allowAws, env, redirect };
+    const options = { allowAws, env, redirect, keepsData: launch.data !== undefined };
     return await runDrill(context, { ...drill, ...options, parameters, run: program, where, temporary: cluster });
   } finally {
     await cluster?.stop();

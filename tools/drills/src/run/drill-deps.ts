@@ -62,6 +62,8 @@ export interface DrillDeps extends ServiceDeps {
   readonly readEvents?: ((since: number) => Promise<readonly ClusterEvent[] | undefined>) | undefined;
   /** Present on a temporary cluster, whose nodes a drill may change for ever. */
   readonly nodes?: NodeChanges | undefined;
+  /** True if the cluster's data is deleted after the drill, so that a load can harm no table. */
+  readonly discardsData?: boolean | undefined;
   /** Returns the CPU time of this machine. Without it, busy CPUs excuse no slow call. */
   readonly readCpu?: (() => CpuTimes) | undefined;
   /** Absent where the cluster cannot have several regions. */

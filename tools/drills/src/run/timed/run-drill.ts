@@ -7,7 +7,7 @@ import { listText } from "@azimuth/foundation/text/words.ts";
 import { commandText, type RunningProgram } from "@azimuth/harness/programs/program.ts";
 import { checkerName, type RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { LoadSpec, RegionPlan } from "@azimuth/runs/loads/load-spec.ts";
-import { checkKvTable } from "@azimuth/runs/loads/kv-table.ts";
+import { claimKvTable } from "@azimuth/runs/loads/kv-table.ts";
 import { LoadError, type RunningLoad } from "@azimuth/runs/loads/load.ts";
 import { makeGlobal } from "@azimuth/runs/loads/make-global.ts";
 import { LoadRunner } from "@azimuth/runs/loads/run-load.ts";
@@ -333,14 +333,14 @@ class DrillRun {
     }
     for (const { name, reason } of this.#drill.template?.untested ?? []) this.#noteUntested(name, reason);
     for (const difference of this.#drill.template?.differences ?? []) this.#addNote(difference);
-    // A drill with a setup may fill that table for its load.
-    if (load?.kv && load.kv.table === undefined && setup === undefined) await checkKvTable(this.#checker);
     if (setup !== undefined) {
       this.#enter("preparing", `Running the setup ${setup}.`);
       const start = (): RunningProgram => (this.#setup = startApplication(setup));
       const { exit } = await runToEnd({ clock, start, ending: this.ending }, setup);
       if (exit.code !== 0 && !this.ending.isOver) throw setupFailure(setup, exit);
     }
+    const usesItems = load?.kv !== undefined && load.kv.table === undefined;
+    if (usesItems && !this.#deps.discardsData && !this.ending.isOver) await claimKvTable(this.#checker);
     for (const table of this.ending.isOver ? [] : globalTables) {
       this.#enter("preparing", `Replicating ${table} to ${plan.regions.slice(1).join(" and ")}.`);
       await makeGlobal(clock, this.#checker, table, plan);

@@ -124,3 +124,10 @@ test("a request needs a name and a text of bounded length", async () => {
   }
   assert.equal((await manager.start({ name: "", text: "" })).status, 400);
 });
+
+test("the percent of a clock's drift is not labelled as a fault rate", () => {
+  const steps = "steps: [{ fault: clock-drift, percent: 5 }, { fault: loss, percent: 6 }]";
+  const labels = (text: string) => inputsOf(text).filter((input) => /=[5-7]/.test(input));
+  assert.deepEqual(labels(steps), ["Step 1/Clock drift (%)=5", "Step 2/Fault rate (%)=6"]);
+  assert.equal(labels(`${steps}\nvary: { steps.0.percent: [7] }`)[0], "Values to compare/Clock drift (%) of step 1=7");
+});

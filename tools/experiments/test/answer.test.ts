@@ -469,3 +469,24 @@ for (const [noise, name, draw] of [
 
 test("five runs show that a random timeout has doubled", () =>
   assert.ok(claimRate("p50Ms", { points: 2, repeat: 5 }, (next, point) => (1 + point) * (500 + 450 * next())) > 0.95));
+
+test("reports call a varied percent a fault rate only if it is one", () => {
+  const step = (fault: string) => `steps: [{ fault: ${fault}, target: node-1, percent: 1, for: 1s }]`;
+  for (const [file, label, phrase] of [
+    [`${step("clock-drift")}\nvary: { steps.0.percent: [5, 80] }`, "lock drift (%) of step 1", "a clock drift of 5%"],
+    [`${step("loss")}\nvary: { steps.0.percent: [5, 80] }`, "ault rate (%) of step 1", "a fault rate of 5%"],
+    [
+      `${step("loss")}\nvary: { steps.0.percent: [5, 80], steps.0.fault: [loss, clock-drift] }`,
+      "ercentage of step 1",
+      "a percentage of 5%",
+    ],
+  ] as const) {
+    const experiment = plan(`${file}\nload: { kv: 1 }\nmeasures: [p99Ms]\nrepeat: 3`);
+    const values = experiment.points.map(({ values: [percent] }) =>
+      [0, 1, 2].map((noise) => 10 * Number(percent) + noise),
+    );
+    const page = resultsHtml(summarize(experiment, runsOf(values, "p99Ms")), "");
+    assert.deepEqual([page.includes(label), page.includes(phrase)], [true, true], file);
+    assert.equal(/fault rate/i.test(page), phrase.includes("fault rate"), file);
+  }
+});

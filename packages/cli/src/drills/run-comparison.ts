@@ -93,7 +93,7 @@ export async function runComparison(
     why,
     variants: variants.map(({ name, runs }) => ({ name, runs })),
   });
-  const { variables, points } = sweepOf(drill);
+  const { points, ...varied } = sweepOf(drill);
   const experiment = {
     name: drill.name,
     description: drill.description,
@@ -101,7 +101,7 @@ export async function runComparison(
     xAxis: drill.xAxis,
     repeat,
     seed,
-    variables,
+    ...varied,
     points: points.map((point, position) => ({ ...point, cluster: drills[position]?.cluster })),
   };
   const measured = realResults(experiment, finished);

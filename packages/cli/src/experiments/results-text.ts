@@ -12,7 +12,7 @@ import {
 } from "@azimuth/experiments/report/results.ts";
 import { visible } from "@azimuth/harness/data/item.ts";
 import { painter } from "@azimuth/harness/report/terminal-colours.ts";
-import { columnLabel } from "@azimuth/runs/file/field-names.ts";
+import { columnLabels } from "@azimuth/runs/file/field-names.ts";
 import { measureOf } from "@azimuth/runs/measures/all-measures.ts";
 import { groupedResults } from "@azimuth/experiments/report/groups.ts";
 import type { CommandContext } from "../context.ts";
@@ -68,7 +68,7 @@ export function measuresTable(results: AnyResults, context: Terminal): string {
 /** `first` is a column before the measures, with its head. */
 function pointsTable(results: AnyResults, context: Terminal, first: readonly string[] = []): string {
   const labels = results.measures.map((name) => measureOf(name).label);
-  const head = [...results.variables.map(columnLabel), ...first.slice(0, 1), ...labels];
+  const head = [...columnLabels(results), ...first.slice(0, 1), ...labels];
   const rows = results.points.map((point, position) => [
     ...valueLabels(results, point),
     ...first.slice(position + 1, position + 2),

@@ -1,6 +1,7 @@
 // Derives the inputs of the Experiments page from an experiment's file. An input is a range of the text, which the page
 // replaces, so the file keeps its comments and its line numbers. Only `azimuth simulate` validates the values.
 import { keysOf, labelOf } from "@azimuth/runs/file/field-names.ts";
+import { fieldWordsOf } from "@azimuth/runs/file/field-words.ts";
 import { excessOfYaml } from "@azimuth/runs/file/yaml-limits.ts";
 import { isMap, isNode, isSeq, parseDocument } from "yaml";
 
@@ -31,10 +32,14 @@ export function readForm(text: string): ExperimentForm {
   const variedPaths = new Set(varied.map(([name]) => keysOf(name).join(".")));
   const fixedAt = (...path: readonly (string | number)[]): readonly Entry[] =>
     entriesOf(root.getIn(path)).filter(([name]) => !variedPaths.has([...path, name].join(".")));
+  const fieldWords = fieldWordsOf(root);
   const group = (title: string, entries: readonly Entry[]): readonly FormField[] =>
     entries.flatMap(([name, node]) => {
       const range = rangeOf(node, text);
-      return range === undefined ? [] : [{ group: title, label: labelOf(name), ...range }];
+      const isDrift =
+        name === "percent" && entries.some(([field, value]) => field === "fault" && String(value) === "clock-drift");
+      const label = isDrift ? "Clock drift (%)" : labelOf(name, fieldWords);
+      return range === undefined ? [] : [{ group: title, label, ...range }];
     });
   const numbered = (title: string, name: string): readonly FormField[] => {
     const list: unknown = root.get(name);

@@ -67,6 +67,7 @@ export interface Drill {
   readonly variants?: readonly Variant[] | undefined;
   /** The fields that `vary` sweeps. Each combination of their values is then one of `variants`. */
   readonly varied?: readonly string[] | undefined;
+  readonly fieldWords?: Sweep["fieldWords"];
   /** The measures that the reports show first. */
   readonly measures?: readonly MeasureName[] | undefined;
   /** The measure against which the plots draw the others, instead of a varied field. */
@@ -226,9 +227,10 @@ export function drillOfVariant({ variants, repeat: _repeat, ...drill }: Drill, v
 }
 
 /** Returns the varied fields, and their values in each variant. */
-export function sweepOf({ varied, variants }: Drill): Sweep {
+export function sweepOf({ varied, variants, fieldWords }: Drill): Sweep {
   if (variants === undefined) return { variables: [], points: [{ values: [] }] };
-  return { variables: varied ?? ["variant"], points: variants.map(({ name, values = [name] }) => ({ values })) };
+  const points = variants.map(({ name, values = [name] }) => ({ values }));
+  return { variables: varied ?? ["variant"], ...(fieldWords && { fieldWords }), points };
 }
 
 /** Returns how often each variant runs on real processes. */

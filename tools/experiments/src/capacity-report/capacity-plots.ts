@@ -44,7 +44,7 @@ export function comparisonPlots(results: CapacityResults): readonly Plot[] {
   if (runs.length < 2 || runs.length > timeLinesMax) return [];
   const linesOf = (valueOf: ValueOfPeriod): readonly Line[] =>
     runs.map((run) => lineOf(run, results.points[run.point]?.values.join(", ") ?? "", valueOf));
-  const legend = results.variables.map(labelOf).join(", ");
+  const legend = results.variables.map((name) => labelOf(name)).join(", ");
   return [
     plotOf(
       "throttled over time",

@@ -26,8 +26,8 @@ export function planExperiment(drill: Drill): Experiment {
   const points = variantsOf(drill).map((variant, position) =>
     planPoint(drillOfVariant(drill, variant), sweep.points[position]?.values ?? []),
   );
-  const { variables } = sweep;
-  const experiment = { name, description, repeat, seed, variables, measures, ...(xAxis && { xAxis }), points };
+  const { points: _points, ...varied } = sweep;
+  const experiment = { name, description, repeat, seed, ...varied, measures, ...(xAxis && { xAxis }), points };
   checkExperimentSize(experiment, estimateCpuSeconds(experiment));
   return experiment;
 }

@@ -85,9 +85,9 @@ function logarithmicAxis(unit: Unit, least: number, most: number): Axis {
 }
 
 /** Returns the axis of a variable, whose values are given by their positions in `texts`. */
-export function variableAxis({ name, texts, numbers }: Variable): Axis {
+export function variableAxis({ name, fieldWords, texts, numbers }: Variable): Axis {
   const marks = texts.map((text, value) => ({ value, text: valueLabel(name, text) }));
-  const title = labelOf(name);
+  const title = labelOf(name, fieldWords);
   if (numbers === undefined || numbers.length === 1) {
     return { title, marks, place: (position) => (position + 0.5) / texts.length };
   }

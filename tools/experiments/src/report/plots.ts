@@ -57,7 +57,9 @@ function againstMeasure(
   const all = [results, resultsFor(results, xAxis)].flatMap(({ runs }) => valuesOf(xAxis, runs));
   const x = measureAxis(unit, all);
   const title = `${label.replace(/^[a-z](?!\d)/, (letter) => letter.toUpperCase())}${x.title && `, ${x.title}`}`;
-  const order = plot.isJoined ? ` A line joins its points in the order of ${columnLabel(along.name)}.` : "";
+  const order = plot.isJoined
+    ? ` A line joins its points in the order of ${columnLabel(along.name, along.fieldWords)}.`
+    : "";
   return { ...plot, lines, x: { ...x, title }, caption: `${plot.caption}${order}` };
 }
 
@@ -98,7 +100,7 @@ function chartPlot({ measure: name, along, by, series }: Chart, realRuns: readon
   return {
     title: label,
     lines,
-    legendTitle: labelOf(by.name),
+    legendTitle: labelOf(by.name, by.fieldWords),
     isJoined: along.numbers !== undefined,
     caption: sentences.join(" "),
     y,
@@ -123,7 +125,7 @@ function flagsOf({ hasFewSamples, growing, atLeast }: Spread): readonly Flag[] {
 }
 
 /** Returns plots that compare the first run of each point over time. */
-export function timePlots({ variables, points, runs }: Results): readonly Plot[] {
+export function timePlots({ variables, fieldWords, points, runs }: Results): readonly Plot[] {
   const shown = runs.filter(({ repeat, series }) => repeat === 1 && series.length > 1);
   if (shown.length < 2 || shown.length > timeLinesMax) return [];
   const x = measureAxis("ms", [0, ...shown.map(({ durationMs }) => durationMs)]);
@@ -141,7 +143,7 @@ export function timePlots({ variables, points, runs }: Results): readonly Plot[]
       lines,
       shades,
       caption: "",
-      legendTitle: variables.map(labelOf).join(", "),
+      legendTitle: variables.map((name) => labelOf(name, fieldWords)).join(", "),
       isJoined: true,
       x: { ...x, title: "time since the start of the load" },
       y: measureAxis(unit, drawn),

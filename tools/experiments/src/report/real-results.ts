@@ -1,5 +1,5 @@
 // Summarizes runs on real processes as simulated ones are, and sets the two side by side for `--check`.
-import { columnLabel } from "@azimuth/runs/file/field-names.ts";
+import { columnLabels } from "@azimuth/runs/file/field-names.ts";
 import { measureNames, measureOf, type MeasureName } from "@azimuth/runs/measures/all-measures.ts";
 import { ratioOf, roundedValue } from "@azimuth/runs/measures/arithmetic.ts";
 import { valueText } from "@azimuth/runs/measures/units.ts";
@@ -61,14 +61,14 @@ function percentBetween({ real, simulated }: Pick<Difference, "real" | "simulate
 
 /** Returns the cells of the table of differences, with its head first. */
 export function differenceTable(results: AnyResults): readonly (readonly string[])[] {
-  const { variables, points, check } = results;
+  const { points, check } = results;
   const rows = (check?.differences ?? []).map(({ point, measure, real, simulated, percent }) => {
     const { label, unit } = measureOf(measure);
     const values = [real, simulated].map((value) => (value === null ? "–" : valueText(unit, value)));
     const difference = percent === null ? "–" : signedPercent(percent);
     return [...valueLabels(results, points[point]), label, ...values, difference];
   });
-  return [[...variables.map(columnLabel), "measure", "real", "simulated", "difference"], ...rows];
+  return [[...columnLabels(results), "measure", "real", "simulated", "difference"], ...rows];
 }
 
 function signedPercent(percent: number): string {

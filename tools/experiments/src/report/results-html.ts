@@ -1,7 +1,7 @@
 // Writes the report of a sweep, simulated or real, as one self-contained HTML file without a script: the answer, the
 // plots, the table of all measures and the timeline of each run. A simulation adds its model and the file that repeats
 // it, and real runs add their ranking.
-import { columnLabel } from "@azimuth/runs/file/field-names.ts";
+import { columnLabels } from "@azimuth/runs/file/field-names.ts";
 import { measureNames, measureOf, type MeasureName } from "@azimuth/runs/measures/all-measures.ts";
 import { timelineStyle } from "@azimuth/runs/report/timeline-html.ts";
 import { escaped } from "@azimuth/harness/report/escape.ts";
@@ -135,7 +135,7 @@ function tableHtml(
   first: readonly string[] = [],
 ): string {
   const labels = names.map((name) => measureOf(name).label);
-  const heads = [...results.variables.map(columnLabel), ...first.slice(0, 1), ...labels];
+  const heads = [...columnLabels(results), ...first.slice(0, 1), ...labels];
   const rows = results.points.map((point, position) => {
     const own = first.slice(position + 1, position + 2).map((cell) => `<td><b>${cell}</b></td>`);
     const cells = names

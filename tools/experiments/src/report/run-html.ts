@@ -5,7 +5,7 @@ import { sumOf } from "@azimuth/runs/measures/arithmetic.ts";
 import { timelineHtml } from "@azimuth/runs/report/timeline-html.ts";
 import { escaped } from "@azimuth/harness/report/escape.ts";
 import { listHtml } from "@azimuth/harness/report/html-page.ts";
-import { columnLabel } from "@azimuth/runs/file/field-names.ts";
+import { columnLabels } from "@azimuth/runs/file/field-names.ts";
 import type { Timeline } from "@azimuth/runs/report/timeline.ts";
 import { anchorOf } from "./plots.ts";
 import { valueLabels, type FinishedRun, type Results } from "./results.ts";
@@ -19,7 +19,7 @@ const rowHeight = 20;
 
 export function runHtml(results: Results, run: FinishedRun): string {
   const settings = valueLabels(results, results.points[run.point]).map(
-    (value, position) => `${columnLabel(results.variables[position] ?? "")} ${value}`,
+    (value, position) => `${columnLabels(results)[position] ?? ""} ${value}`,
   );
   const title = [...settings, `seed ${run.seed}`].join(", ");
   const stateRows = Object.keys(states).map((state) => stateRow(run, state as keyof typeof states));

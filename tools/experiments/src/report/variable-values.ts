@@ -5,17 +5,18 @@ import type { Sweep } from "@azimuth/runs/sweep/plan-runs.ts";
 
 export interface Variable {
   readonly name: string;
+  readonly fieldWords?: Sweep["fieldWords"];
   /** The different values, in the order of the file. */
   readonly texts: readonly string[];
   /** The number of each value, or undefined if one is no number. Units become milliseconds and bytes. */
   readonly numbers: readonly number[] | undefined;
 }
 
-export function variablesOf({ variables, points }: Sweep): readonly Variable[] {
+export function variablesOf({ variables, fieldWords, points }: Sweep): readonly Variable[] {
   return variables.map((name, position) => {
     const texts = [...new Set(points.map(({ values }) => values[position] ?? ""))];
     const numbers = name === "variant" ? [] : texts.flatMap((text) => numberOf(text) ?? []);
-    return { name, texts, numbers: new Set(numbers).size === texts.length ? numbers : undefined };
+    return { name, fieldWords, texts, numbers: new Set(numbers).size === texts.length ? numbers : undefined };
   });
 }
 

@@ -16,6 +16,9 @@ const labelByName = new Map([
   ["checkQuorum", "check-quorum"],
 ]);
 
+/** The words for those varied fields of one file whose meaning differs from the usual one. */
+export type FieldWords = Readonly<Record<string, string>>;
+
 /** The fields that give the rate of a script or of a built-in load with several calls. */
 const actionRates = /^load\.(rate|shop|counter|bank|orders|profiles|lock)(?=\.|$)/;
 
@@ -23,8 +26,12 @@ const actionRates = /^load\.(rate|shop|counter|bank|orders|profiles|lock)(?=\.|$
  * Turns "cluster.electionTimeout" into "Election timeout", and "steps.0.for" into "Duration of step 1". The names of
  * indexes, attributes and parameters are the user's, and keep their spelling.
  */
-export function labelOf(name: string): string {
-  if (name.includes(", ")) return name.split(", ").map(labelOf).join(" and ");
+export function labelOf(name: string, fieldWords?: FieldWords): string {
+  if (name.includes(", "))
+    return name
+      .split(", ")
+      .map((each) => labelOf(each, fieldWords))
+      .join(" and ");
   if (name.startsWith("load.params.")) return name.slice("load.params.".length);
   const path = keysOf(name);
   const [section, first = "", ...rest] = path.filter((key) => key !== "");
@@ -41,7 +48,7 @@ export function labelOf(name: string): string {
   if (path.length > 1 && !/^(steps\.|load\.kv\.|(cluster|load|table)\.\w+$)/.test(path.join("."))) return name;
   const words = path.map((key) => labelByName.get(key) ?? key.replaceAll(/(?=[A-Z])/g, " ").toLowerCase());
   const withoutSection = words.length === 1 ? words : words.slice(1);
-  if (section === "steps") return capitalized(`${words.at(-1)} of step ${Number(first) + 1}`);
+  if (section === "steps") return capitalized(`${fieldWords?.[name] ?? words.at(-1)} of step ${Number(first) + 1}`);
   return capitalized(withoutSection.join(" at "));
 }
 
@@ -55,13 +62,26 @@ function capitalized(text: string): string {
 }
 
 /** Returns the label in the lower case of a table's head, unless it is the user's own name. */
-export function columnLabel(name: string): string {
+export function columnLabel(name: string, fieldWords?: FieldWords): string {
   return name
     .split(", ")
     .map((each) =>
-      each.startsWith("load.params.") ? labelOf(each) : labelOf(each).replace(/^./, (letter) => letter.toLowerCase()),
+      each.startsWith("load.params.")
+        ? labelOf(each)
+        : labelOf(each, fieldWords).replace(/^./, (letter) => letter.toLowerCase()),
     )
     .join(" and ");
+}
+
+/** Returns the labels of a sweep's variables for a table's head. */
+export function columnLabels({
+  variables,
+  fieldWords,
+}: {
+  readonly variables: readonly string[];
+  readonly fieldWords?: FieldWords | undefined;
+}): readonly string[] {
+  return variables.map((name) => columnLabel(name, fieldWords));
 }
 
 /** Returns a field's value as the file has it, except that a switch of Azimuth's is "on" or "off". */

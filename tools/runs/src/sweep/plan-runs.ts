@@ -2,10 +2,12 @@
 // sweep has all its points as early as possible. The order is reversed in every second repeat (A B, B A, A B), so that
 // a machine that warms up or slows down favours no point.
 import { seedMax } from "@azimuth/faults/catalog.ts";
+import type { FieldWords } from "../file/field-names.ts";
 
 export interface Sweep {
   /** The varied fields. The variants of a file count as one, named "variant". */
   readonly variables: readonly string[];
+  readonly fieldWords?: FieldWords | undefined;
   /** Each combination of the variables' values, as written in the file. */
   readonly points: readonly { readonly values: readonly string[] }[];
 }

@@ -1,4 +1,5 @@
 // Turns each combination of the values in a drill's `vary` into a variant.
+import { fieldWordsOf } from "@azimuth/runs/file/field-words.ts";
 import type { Fields } from "@azimuth/runs/file/yaml-fields.ts";
 import { variedCopies } from "@azimuth/runs/sweep/vary-fields.ts";
 import { isMap, type YAMLMap } from "yaml";
@@ -9,7 +10,8 @@ export function readVariedDrill(vary: Fields, root: YAMLMap, read: (root: YAMLMa
   const { varied, copies } = variedCopies(vary, root, problemOfPath);
   const points = copies.map(({ texts, copy }) => ({ texts, drill: read(copy) }));
   const variants = points.flatMap(({ texts, drill }) => variantsAt(drill, texts));
-  return { ...(points[0]?.drill as Drill), variants, varied };
+  const fieldWords = fieldWordsOf(root);
+  return { ...(points[0]?.drill as Drill), variants, varied, ...(fieldWords && { fieldWords }) };
 }
 
 function problemOfPath(path: readonly (string | number)[], root: YAMLMap): string | undefined {

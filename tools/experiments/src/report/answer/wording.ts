@@ -50,8 +50,8 @@ export function subjectOf(name: MeasureName): string {
 
 /** Returns a phrase that can follow "with", such as "3 replicas" or "an election timeout of 50ms". */
 export function settingText(variable: Variable, text: string): string {
-  const { name, numbers } = variable;
-  const noun = columnLabel(name);
+  const { name, fieldWords, numbers } = variable;
+  const noun = columnLabel(name, fieldWords);
   if (/^(variant|label)(,|$)/.test(name)) return `"${text}"`;
   if (name.includes(", ")) {
     // The group of a script's actions has joined another variable.
@@ -65,7 +65,8 @@ export function settingText(variable: Variable, text: string): string {
   if (name.endsWith(".target")) return numbers === undefined ? `the target ${text}` : text;
   if (numbers === undefined) return `the ${noun.replace(/ of step \d+$/, "")} "${text}"`;
   const [, step, field = ""] = /^steps\.(\d+)\.(\w+)$/.exec(name) ?? [];
-  const ofStep = nounByStepField.get(field);
+  const words = fieldWords?.[name]?.replace(" (%)", "");
+  const ofStep = words === undefined ? nounByStepField.get(field) : `a ${words}`;
   if (ofStep !== undefined) {
     return `${ofStep} of ${numberText(variable, text)}${step === "0" ? "" : ` in step ${Number(step) + 1}`}`;
   }

@@ -10,15 +10,16 @@ import { composeIn, withFiles } from "./compose-folder.ts";
 import { generateProject } from "./compose-generator.ts";
 
 const { PATH, HOME, DOCKER_COMPOSE, AZIMUTH_SEED = "1", AZIMUTH_SEEDS = "30" } = process.env;
-const run = ([program = "", ...words]: readonly string[], cwd?: string) =>
-  spawnSync(program, words, { cwd, env: { PATH, HOME }, encoding: "utf8" });
+const run = ([program = "", ...words]: readonly string[], cwd?: string, variables = {}) =>
+  spawnSync(program, words, { cwd, env: { PATH, HOME, ...variables }, encoding: "utf8" });
 const compose = DOCKER_COMPOSE === undefined ? ["docker", "compose"] : [DOCKER_COMPOSE];
 const skip = run([...compose, "version"]).status !== 0 && "it needs `docker compose`, or its program in DOCKER_COMPOSE";
 
-function servicesOf(folder: string, files: readonly string[]) {
+function servicesOf(folder: string, files: readonly string[], variables = {}) {
   const { status, stdout, stderr } = run(
     [...compose, ...files.flatMap((file) => ["-f", file]), "config", "--format", "json"],
     folder,
+    variables,
   );
   assert.equal(status, 0, stderr);
   return JSON.parse(stdout.replaceAll("$$", "$")).services;
@@ -34,12 +35,22 @@ for (let seed = Number(AZIMUTH_SEED); seed < Number(AZIMUTH_SEED) + Number(AZIMU
   test(`the project of AZIMUTH_SEED=${seed} means the same as in Compose`, { skip }, () =>
     withFiles(generateProject(createSeededRandom(seed)), async (folder) => {
       const { api } = servicesOf(folder, []);
-      const { services, files } = readProject(folder, { given: [], envFiles: [], environment: {}, output: "" });
+      const { services, files, included } = readProject(folder, {
+        given: [],
+        envFiles: [],
+        environment: {},
+        output: "",
+      });
       const added = /^(AWS|AZIMUTH)_/;
       assert.deepEqual(without(services.get("api")?.environment, added), without(api.environment, added));
       const { code, output } = await composeIn(folder, ["api", "--single-process"]);
       assert.equal(code, 0, output);
-      const instance = servicesOf(folder, [...files, "compose.azimuth.yaml"])["api-1"];
+      // The user sets each secret that the command names.
+      const asked = included.filter(({ name, folder: at }) =>
+        output.includes(`${name} of the project in ${at}: set ${name} `),
+      );
+      const secrets = Object.fromEntries(asked.map(({ name, text }) => [name, text]));
+      const instance = servicesOf(folder, [...files, "compose.azimuth.yaml"], secrets)["api-1"];
       const kept = (service: typeof api) => ({
         ...without(service, /^(pid|tmpfs|restart|depends_on|healthcheck)$/),
         environment: without(service.environment, added),

@@ -29,6 +29,7 @@ import { asEmulator, findEmulator, type Emulator } from "./project/find-emulator
 import { readOptional } from "./project/optional-file.ts";
 import { readProject, slashed, type Project, type UserService } from "./project/read-project.ts";
 import { listOf, portsOf } from "./project/service-fields.ts";
+import { withoutIncludedSecrets } from "./included-secrets.ts";
 import { asLiteral } from "./project/variables.ts";
 
 export interface ComposeCommand
@@ -94,7 +95,7 @@ export async function writeOverride(context: CommandContext, command: ComposeCom
     tableFlags: await tableFlagsOf(context, command, project.folder),
     ...freePortsOf(project, emulator),
   };
-  const planned = planOverride(request);
+  const [planned, needed] = withoutIncludedSecrets(planOverride(request), project);
   checkNames(request, planned);
   const next = [`${compose} up -d --build`, `${request.command} drill all`].map((line) => `  ${line}\n`).join("");
   // Without the override file, Compose would not know the instances, and would leave them running.
@@ -112,7 +113,7 @@ export async function writeOverride(context: CommandContext, command: ComposeCom
       ? `To change these places, edit ${file} and repeat this command with --force.`
       : `These places follow your changes in ${file}; delete it for a new proposal.`;
   print(`Wrote ${written}.\n${choices}${source}\n${sizeText(request, planned)}\n\nNext:\n${next}\n${stop}`);
-  for (const warning of warningsOf(request, { hasTraffic: command.requests !== undefined })) warn(warning);
+  for (const each of [...needed, ...warningsOf(request, { hasTraffic: command.requests !== undefined })]) warn(each);
 }
 
 /** The services that the command names activate their profiles, as they do on Compose's command line. */

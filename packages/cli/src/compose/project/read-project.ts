@@ -21,7 +21,11 @@ export interface Project {
   readonly folder: string;
   readonly variables: Variables;
   readonly services: ReadonlyMap<string, UserService>;
+  /** The variables of included projects, whose values stand in the services in place of their names. */
+  readonly included: readonly IncludedVariable[];
 }
+
+type IncludedVariable = Readonly<Record<"name" | "text" | "folder", string>>;
 
 export interface UserService extends Definition {
   readonly name: string;
@@ -50,6 +54,8 @@ interface Scope {
   readonly folder: string;
   readonly variables: Variables;
   readonly depth: number;
+  /** The list to which each `include` adds its variables. */
+  readonly included: IncludedVariable[];
 }
 
 /** The place where a service is defined, with the services that its `include` provides. */
@@ -95,7 +101,8 @@ export function readProject(workingFolder: string, { given, envFiles, environmen
   const folder = dirname(paths[0] as string);
   // Without --file, Compose has already read the .env of the working folder, which may name files in another.
   const variables = { ...variablesIn(folder), ...(given.length === 0 && variablesIn(workingFolder)) };
-  const definitions = readFiles(paths, { workingFolder, projectFolder: folder, folder, variables, depth: 0 });
+  const included: IncludedVariable[] = [];
+  const definitions = readFiles(paths, { workingFolder, projectFolder: folder, folder, variables, depth: 0, included });
   if (definitions.size === 0) throw new CommandError(`${files[0]} has no "services".`);
   const services = new Map(
     [...definitions].map(([name, definition]) => {
@@ -108,7 +115,7 @@ export function readProject(workingFolder: string, { given, envFiles, environmen
       return [name, { name, ...definition, fields, ...own, missingFiles }];
     }),
   );
-  return { files, folder, variables, services };
+  return { files, folder, variables, services, included };
 }
 
 function defaultFiles(folder: string, { COMPOSE_FILE: listed, COMPOSE_PATH_SEPARATOR: separator }: Variables) {
@@ -177,6 +184,8 @@ function readIncluded(entry: unknown, scope: Scope): readonly (readonly [string,
       ([name]) => outer[name] === undefined,
     ),
   );
+  const shown = slashed(relative(scope.workingFolder, folder)) || ".";
+  scope.included.push(...Object.entries(own).map(([name, text = ""]) => ({ name, text, folder: shown })));
   const inner = { ...scope, folder, variables: { ...own, ...outer }, depth: scope.depth + 1 };
   return [...readFiles(paths, inner)].map(([name, { written, base }]) => {
     // Compose takes a name without a value from this .env only if it stands in a list.

@@ -56,7 +56,7 @@ function valueOf({ name }: Reference, variables: Variables): string | undefined 
   return Object.hasOwn(variables, name) ? variables[name] : undefined;
 }
 
-function mapTexts<Value>(value: Value, change: (text: string) => string): Value {
+export function mapTexts<Value>(value: Value, change: (text: string) => string): Value {
   if (typeof value === "string") return change(value) as Value;
   if (Array.isArray(value)) return value.map((each) => mapTexts(each, change)) as Value;
   return !isJson(value)

@@ -23,6 +23,12 @@ const project = `services:
   queue: { image: own-queue }
 `;
 
+test("Compose fills in a variable that --env refers to, so its value stays out of the file", async () => {
+  const { code, services, output } = await compose(project, "web", "--env", "DB=$1:{env.PASSWORD}@{host}");
+  assert.equal(code, 0, output);
+  assert.equal(services["web-1"].environment.DB, "$$1:${PASSWORD}@container-agent");
+});
+
 test("the load balancer and the cluster take the places of the service and the emulator", async () => {
   const { code, services, text, output } = await compose(
     project,

@@ -149,7 +149,10 @@ test("--env expands its placeholders, and rejects unknown ones", () => {
     C: "",
   });
   assert.throws(() => expandVariables(["A={url}"], target.endpoint), /but not \{url\}/);
-  assert.deepEqual(expandVariables(["A=x{env.B}"], target.endpoint, { B: "{port}" }), { A: "x{port}" });
+  assert.deepEqual(
+    expandVariables(["A=x{env.B}"], target.endpoint, (name) => ({ B: "{port}" })[name]),
+    { A: "x{port}" },
+  );
   assert.throws(() => expandVariables(["A={env.B}"], target.endpoint), /A needs the environment variable B/);
   assert.throws(() => expandVariables(["A"], target.endpoint), /NAME=VALUE/);
 });

@@ -5,8 +5,12 @@ import type { Environment } from "../programs/program.ts";
 const placeholder = /(?<!\$)\{(\w+)\}/g;
 const placeholderOrVariable = /(?<!\$)\{(env\.)?(\w+)\}/g;
 
-/** `{env.NAME}` stands for a variable of `outer`. Throws a GuardError if a template is invalid. */
-export function expandVariables(templates: readonly string[], endpoint: string, outer: Environment = {}): Environment {
+/** `{env.NAME}` stands for `variableOf(NAME)`. Throws a GuardError if a template is invalid. */
+export function expandVariables(
+  templates: readonly string[],
+  endpoint: string,
+  variableOf: (name: string) => string | undefined = () => undefined,
+): Environment {
   const { hostname: host, port, protocol } = new URL(endpoint);
   const values = { endpoint, host, port: port || (protocol === "https:" ? "443" : "80") };
   return Object.fromEntries(
@@ -15,7 +19,7 @@ export function expandVariables(templates: readonly string[], endpoint: string, 
       if (problem !== undefined) throw new GuardError(problem);
       const [name = "", value = ""] = template.split(/=(.*)/s);
       const fill = (_whole: string, prefix: string | undefined, key: string): string => {
-        const found = prefix === undefined ? values[key as keyof typeof values] : outer[key];
+        const found = prefix === undefined ? values[key as keyof typeof values] : variableOf(key);
         if (found === undefined)
           throw new GuardError(`${name} needs the environment variable ${key}, which is not set.`);
         return found;

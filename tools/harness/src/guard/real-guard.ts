@@ -114,7 +114,7 @@ function hookSettings(spec: GuardSpec, folder: string, isolation: Isolation): Ho
     ...(!allowAws && otherProviderVariables(environment)),
     ...isolation.variables,
     ...spec.variables,
-    ...expandVariables(spec.env ?? [], endpoint, environment),
+    ...expandVariables(spec.env ?? [], endpoint, (name) => environment[name]),
   };
   const prefixes = hookPrefixes(environment);
   return {

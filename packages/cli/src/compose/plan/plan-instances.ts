@@ -86,8 +86,9 @@ export function planInstances(
 
 function environmentOf(request: OverrideRequest, service: UserService, zone: string): ServiceDefinition {
   const { port } = endpointOf(request);
-  const variables = Object.entries(expandVariables(request.env, `http://${agentName}:${port}`)).map(
-    ([variable, value = ""]) => [variable, asLiteral(value)],
+  // Compose fills in the variables that a template refers to, so their values stay out of the file.
+  const variables = Object.entries(
+    expandVariables(request.env.map(withLiteralValue), `http://${agentName}:${port}`, (name) => `\${${name}}`),
   );
   return {
     AZIMUTH_ZONE: zone,
@@ -96,6 +97,10 @@ function environmentOf(request: OverrideRequest, service: UserService, zone: str
     ...credentialsOf(request, service),
     ...Object.fromEntries(variables),
   };
+}
+
+function withLiteralValue(template: string): string {
+  return template.replace(/=.*/s, asLiteral);
 }
 
 /**

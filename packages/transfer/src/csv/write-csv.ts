@@ -50,7 +50,7 @@ export class CsvColumns {
         this.#columns.set(name, (stats = { types: new Set(), isPlain: true, hasWords: false }));
       }
       stats.types.add(value.type);
-      if (value.type === "N") stats.isPlain &&= isPlainNumber(value.value);
+      if (value.type === "N") stats.isPlain &&= isPlainNumber(value.value, this.#style.decimalMark);
       else if (value.type === "S") stats.hasWords ||= isWord(cellOfText(value.value)) && !documentKind(value.value);
     }
   }
@@ -112,7 +112,8 @@ function columnType({ types }: ColumnStats): AttributeType {
 }
 
 /** A number that reads the same with either decimal mark, or only with its own. */
-function isPlainNumber(text: string): boolean {
+function isPlainNumber(text: string, mark: DecimalMark): boolean {
+  if (readCellNumber(text.replace(".", mark), mark) === undefined) return false;
   const point = readCellNumber(text, ".");
   const comma = readCellNumber(text, ",");
   return point !== undefined && (comma === undefined || comma.plain === point.plain);

@@ -82,6 +82,27 @@ test("a prepared folder is taken and ignored by Git, and a node's other disk is 
   assert.deepEqual([project.files("data"), project.files("disk")], [["data/.gitkeep", "data/node-2"], []]);
 });
 
+test("a ./data that Git keeps for the project's later files is not taken", async (context) => {
+  const project = openProject(context);
+  project.plant("data/.gitkeep", "file", "");
+  await project.start("--in-memory");
+  project.plant("data/orders.csv");
+  assert.deepEqual(untracked(project, "data"), ["data/.gitkeep", "data/orders.csv"]);
+  assert.ok(existsSync(project.at("azimuth-data/cluster.json")));
+});
+
+test("a start names a tls folder that has only the user's files, and keeps them", async (context) => {
+  const project = openProject(context);
+  await project.start("--in-memory");
+  project.succeed("stop");
+  rmSync(project.at("data/tls"), { recursive: true });
+  project.plant("data/tls/my.pem");
+  const { status, output } = project.run("start", "--in-memory");
+  assert.equal(status, 2, output);
+  assert.match(output, /^\S+tls has files, but no certificates of a cluster; move them and start again\.\n$/);
+  assert.deepEqual(project.changed(), []);
+});
+
 for (const hasIgnoreFile of [false, true]) {
   test(`an adopted folder ${hasIgnoreFile ? "with" : "without"} a .gitignore hides its keys, and keeps other files`, async (context) => {
     const project = openProject(context);

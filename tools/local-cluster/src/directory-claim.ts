@@ -19,12 +19,18 @@ export function defaultDirectoryIn(folder: string): string {
   const [usual, other] = [join(folder, "data"), join(folder, "azimuth-data")];
   try {
     if (isClusterDirectory(usual)) return usual;
-    const isTaken = entryAt(usual) !== undefined && !(isFolder(usual) && isVacant(usual));
+    const isTaken = entryAt(usual) !== undefined && (!isFolder(usual) || !isVacant(usual) || isReserved(usual));
     return isTaken || isClusterDirectory(other) ? other : usual;
   } catch {
     // The folder may be another user's cluster. A command that needs it reports that it cannot be read.
     return usual;
   }
+}
+
+/** A folder that Git keeps for the project will get the project's files, which the cluster's .gitignore would hide. */
+function isReserved(directory: string): boolean {
+  const has = (names: RegExp): boolean => findEntry(directory, (name) => names.test(name)) !== undefined;
+  return has(/^\.(git)?keep$/) && !has(/^(tls|node-\d+|archive)$/);
 }
 
 /** Creates the directory if it is missing. Throws an UnusableDirectory if it has other files but no cluster. */

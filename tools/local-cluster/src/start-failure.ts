@@ -72,6 +72,10 @@ export function lowSpaceWarning(directory: string): string | undefined {
 /** Converts a file system error to a ClusterError with a plain message, and returns any other unchanged. */
 export function explainFileError(error: unknown, directory: string): unknown {
   const { code, syscall, path } = (error ?? {}) as NodeJS.ErrnoException;
+  const tls = join(directory, "tls");
+  if (syscall === "rename" && path?.startsWith(resolve(tls)) && /ENOTEMPTY|EEXIST/.test(String(code))) {
+    return new UnusableDirectory(`${tls} has files, but no certificates of a cluster; move them and start again.`);
+  }
   // In /proc the system reports "no such file" for folders that cannot be created there.
   const cannotCreate =
     code === "ENOENT" && (syscall === "mkdir" || (syscall === "open" && path?.startsWith(directory)));

@@ -159,10 +159,21 @@ for (const name of Object.keys(caseByName).filter((_, position) => position % 4 
 
 const settingsOf = (text: string) => Object.entries(parseEnv(text)) as [string, string][];
 
+test("the password of a URL in a .env file is masked although its slash is not escaped", () => {
+  const secrets = secretsOf({ settings: [["DATABASE_URL", "postgres://app:marked/1@db/app"]] });
+  assert.equal(
+    secrets.removeFrom("Invalid URL postgres://app:marked/1@db/app"),
+    "Invalid URL postgres://app:***@db/app",
+  );
+});
+
 test("each value of a .env file is a secret, unless it has the name or the form of a setting", () => {
   const hidden = settingsOf(`
     PAYMENT_API_KEY=madeUp4fT9qLw27ZxKb81RnVd
     DB_PASS=swordfish
+    ENCRYPTION_KEY=mysupersecretkey
+    HASH_SALT=pepperandsalt
+    MASTER_KEY=8273645509182736
     PIN_CODE_PASSWORD=481516
     STRIPE=sk_live_4eC39HqLyjWD
     MAILER="correct horse battery staple"
@@ -190,6 +201,8 @@ test("each value of a .env file is a secret, unless it has the name or the form 
     RETRY_ON=ProvisionedThroughputExceededException
     MAX_TOKENS=100000
     AUTH=disabled
+    SESSION=database
+    MIRROR=http://registry:4873/@shop/cart
     DB_PASSWORD=test
     ADMIN_PASSWORD=password
   `);

@@ -12,6 +12,10 @@ const secretName = new RegExp(
 /** These name a position or an item. */
 const publicName = /(next|page|pagination|continuation|idempotency|partition|sort|hash|range|primary).?(token|key)$/i;
 const urlLogin = /:\\?\/\\?\/([^\s/:@"]{0,256})(?::([^\s/"]{1,512}))?@/g;
+/** A generated password may have a slash. A client then rejects the URL, and quotes it. Digits alone are a port. */
+const passwordWithSlash = /^[\w+:-]+:\/\/[^\s/:@]*:(?!(?:\d+|\$\{?\w+\}?)[/?])([^\s@/]*\/[^\s@]*)@/;
+/** A shorter word under the name of a secret is a choice, as in `SESSION=database`. */
+const plainKeyLengthMin = 9;
 const bearer = /\bBearer ([\w.~+/-]{8,}=*)|(?<![\w-])(eyJ[\w-]{8,}\.[\w-]{8,}\.[\w-]{8,})/g;
 /** The start of `--name value`, `name=value` or `"name": "value"`. */
 const label = /(?<![\w-])(?:--([\w-]{3,64}) +|([\w-]{3,64})\\?["']? ?[:=] ?\[?)/g;
@@ -75,7 +79,12 @@ export function secretsInInherited(name: string, value: string): Found {
 /** Returns those in a variable of a `.env` file, where every value counts unless it has the form of a setting. */
 export function secretsInEnvFile(name: string, value: string): Found {
   const given = [...namedSecrets(name, value), ...secretsInCommand(value)];
-  if (value.includes("://")) return { given, presumed: randomWordsIn(value.replace(/:\/\/[^/?]*/, " ")) };
+  if (value.includes("://")) {
+    const password = passwordWithSlash.exec(value)?.slice(1) ?? [];
+    return { given: [...given, ...password], presumed: randomWordsIn(value.replace(/:\/\/[^/?]*/, " ")) };
+  }
+  const isPlainKey = isSecretName(name) && !name.startsWith("AWS_") && value.length >= plainKeyLengthMin;
+  if (isOrdinary(value) && isPlainKey) return { given, presumed: [value] };
   if (isOrdinary(value) || (settingName.test(name) && !isCredentialName(name))) return { given, presumed: [] };
   const isSetting = settingValue.test(value) || settingName.test(name);
   return {

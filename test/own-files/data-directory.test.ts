@@ -49,6 +49,14 @@ test("a named folder with other files is refused with the remedy, and no command
   assert.deepEqual([project.changed(), readdirSync(project.at("mine"))], [[], ["cluster.json", "lock-3"]]);
 });
 
+test("an empty .gitignore is a file of the user's", (context) => {
+  const project = openProject(context);
+  project.plant("mine/.gitignore", "file", "");
+  assert.match(project.run("start", "--data", "mine").output, /not a cluster's, such as \.gitignore/);
+  project.run("reset", "--yes", "--data", "mine");
+  assert.deepEqual(project.changed(), []);
+});
+
 test("the default place stays azimuth-data when the project's ./data is gone, and a reset deletes all of it", async (context) => {
   const project = openProject(context);
   project.plant("data", "file");

@@ -2,7 +2,7 @@
 // marks it with its .gitignore before it writes anything else. No command adopts any other folder, or locks it.
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { entryAt } from "@azimuth/foundation/disk/real-own-files.ts";
+import { draftName, entryAt } from "@azimuth/foundation/disk/real-own-files.ts";
 import { findEntry, isFolder } from "@azimuth/foundation/disk/real-own-folders.ts";
 import { makeFolders } from "@azimuth/foundation/real-folders.ts";
 import { isLockFile } from "./directory-lock.ts";
@@ -68,7 +68,6 @@ function otherEntryIn(directory: string): string | undefined {
     const hasOnly = (names: RegExp): boolean => isFolder(path) && !findEntry(path, (inner) => !names.test(inner));
     if (name === "tls") return !hasOnly(certificateFile);
     if (/^(node-\d+|archive)$/.test(name)) return !hasOnly(placeholder);
-    if (name === ".gitignore") return entryAt(path)?.size !== 0;
-    return !placeholder.test(name) && !isLockFile(path);
+    return !placeholder.test(name) && !draftName.test(name) && !isLockFile(path);
   });
 }

@@ -3,7 +3,7 @@
 import { X509Certificate } from "node:crypto";
 import { existsSync, readdirSync, rmSync } from "node:fs";
 import { basename, dirname, join, sep } from "node:path";
-import { entryAt, recordsFolderName, recordsIgnoreText } from "@azimuth/foundation/disk/real-own-files.ts";
+import { draftName, entryAt, recordsFolderName, recordsIgnoreText } from "@azimuth/foundation/disk/real-own-files.ts";
 import { removeIfEmpty, removeOwnEntries, startOfFile, type Rule } from "@azimuth/foundation/disk/real-own-folders.ts";
 import { isLockFile } from "./directory-lock.ts";
 import { ignoresAll, isOwnIgnoreFile } from "./ignore-files.ts";
@@ -82,6 +82,7 @@ export function deleteLocalCluster(directory: string): readonly string[] {
     { name: /^tls(\.new-\w{6})?$/, inside: [{ name: /\.pem$/, isOwn: isOfOwnAuthority }, ignoreFile] },
     { name: /^(key-reference(\.new)?|(declared|applied)-tables\.json(\.new)?|creating-tables)$/ },
     { name: /^lock-\d+$/, isOwn: isLockFile },
+    { name: draftName },
     // The plan goes last, so that an interrupted reset can be repeated.
     { name: /^cluster\.json(\.new)?$/ },
   ]);

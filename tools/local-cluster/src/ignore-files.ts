@@ -1,9 +1,10 @@
 // Keeps a cluster's keys out of Git without changing a .gitignore of the user's. A directory that is all the cluster's
 // has a .gitignore that covers everything. Versions up to 0.8 also moved into a project's own folder. That one gets a
 // list of the cluster's files, or, if it has a .gitignore already, each of the cluster's folders gets its own.
+import { renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { writeDurably } from "@azimuth/foundation/disk/real-durability.ts";
-import { entryAt } from "@azimuth/foundation/disk/real-own-files.ts";
+import { syncFolder, writeDurably } from "@azimuth/foundation/disk/real-durability.ts";
+import { draftIn, entryAt } from "@azimuth/foundation/disk/real-own-files.ts";
 import { startOfFile } from "@azimuth/foundation/disk/real-own-folders.ts";
 
 const firstLine = "# Made by Azimuth: the data of a local cluster, with its secret key.\n";
@@ -40,10 +41,17 @@ export function isOwnIgnoreFile(path: string): boolean {
   return text === ignoreAll || text === ignoreOwn;
 }
 
-/** Returns false if the folder has a .gitignore of the user's. An empty one is that of an interrupted start. */
+/** Returns false if the folder has a .gitignore of the user's. A concurrent start never sees an incomplete one. */
 export function addIgnoreFile(folder: string, covers: "all" | "own"): boolean {
   const path = join(folder, ".gitignore");
-  if (entryAt(path) !== undefined && startOfFile(path) !== "") return isOwnIgnoreFile(path);
-  writeDurably(path, covers === "all" ? ignoreAll : ignoreOwn);
+  if (entryAt(path) !== undefined) return isOwnIgnoreFile(path);
+  const draft = draftIn(folder);
+  try {
+    writeDurably(draft, covers === "all" ? ignoreAll : ignoreOwn);
+    renameSync(draft, path);
+  } finally {
+    if (entryAt(draft) !== undefined) rmSync(draft);
+  }
+  syncFolder(folder);
   return true;
 }

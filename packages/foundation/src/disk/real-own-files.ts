@@ -37,6 +37,7 @@ export interface PendingOutput {
 
 export const recordsFolderName = ".azimuth";
 export const recordsIgnoreText = "# Made by Azimuth: its records about the files of this folder.\n*\n";
+export const draftName = /^\.azimuth-[\da-f-]{36}\.part$/;
 const chunkBytes = 1 << 20;
 
 /** Writes a file and its missing folders. Throws an OutputError. */
@@ -182,7 +183,7 @@ function checksumOf(path: string): string {
   }
 }
 
-function draftIn(folder: string): string {
+export function draftIn(folder: string): string {
   return join(folder, `.azimuth-${randomUUID()}.part`);
 }
 

@@ -33,6 +33,9 @@ const wordsByCommand: Readonly<Record<string, readonly (string | Use)[]>> = {
   import: [{ line: "music.csv Music --key Artist", ends: /1 row skipped/ }],
   export: ["Music out.csv", "Music out.jsonl.gz"],
   replicate: [{ line: "Music --to data --once", ends: /cluster/ }],
+  // These need an item on node-2, which it lacks for a while after `wipe`.
+  corrupt: ["node-2"],
+  "fault corrupt": ["node-2"],
   events: [""],
   logs: ["-n 5"],
   env: [""],
@@ -99,13 +102,15 @@ for (const name of new Set([
   ...names.filter((each) => !last.includes(each)),
   ...last,
 ])) {
-  test(`${name} changes no file of the project (AZIMUTH_SEED=${seed})`, () => {
+  test(`${name} changes no file of the project (AZIMUTH_SEED=${seed})`, async () => {
     const { examples } = commandSet.commands.find((command) => command.name === name) ?? assert.fail("no such command");
     const example = examples[0]![0].replace(`azimuth ${name}`, "").replace(/ [>|] .*/, "");
     for (const use of wordsByCommand[name] ?? [example])
       tryCommand(name, typeof use === "string" ? { line: use } : use);
     const isFault = name.startsWith("fault ") || names.includes(`fault ${name}`);
-    if (isFault && name !== "stop") project.succeed("heal");
+    if (!isFault || name === "stop") return;
+    project.succeed("heal");
+    await project.untilReplicated();
   });
 }
 

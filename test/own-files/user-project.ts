@@ -4,6 +4,8 @@ import { spawnSync } from "node:child_process";
 import fs from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { setTimeout } from "node:timers/promises";
+import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import { freePorts } from "../../scripts/bench/processes.ts";
 
 export const kinds = ["file", "link", "dangling link", "folder"] as const;
@@ -38,6 +40,18 @@ export class UserProject {
   async start(...words: readonly string[]): Promise<string> {
     const [port, consolePort] = await freePorts(2);
     return this.succeed("start", "--port", `${port}`, "--console-port", `${consolePort}`, ...words);
+  }
+
+  /** Waits until every partition has a leader and three current replicas. */
+  async untilReplicated(): Promise<void> {
+    const deadline = Date.now() + 120_000;
+    for (;;) {
+      const { partitions } = JSON.parse(this.succeed("status", "--json")) as ClusterStatus;
+      const impaired = partitions.filter((each) => each.leader === null || each.replicas.length < 3 || each.impaired);
+      if (partitions.length > 0 && impaired.length === 0) return;
+      assert.ok(Date.now() < deadline, JSON.stringify(impaired));
+      await setTimeout(250);
+    }
   }
 
   /** Adds an entry of the user's. Returns the paths that it consists of. */

@@ -80,7 +80,7 @@ x-router: &router
     AZIMUTH_ARCHIVE: archive
     AZIMUTH_BUCKET: archive=/archive,files=/files
     OTEL_EXPORTER_OTLP_ENDPOINT: "${OTEL_EXPORTER_OTLP_ENDPOINT:-}"
-  volumes: ["archive:/archive", "tls:/tls", "files:/files"]
+  volumes: ["archive:/archive", "tls:/tls", "files:/files", "routers:/data"]
   healthcheck: {<<: *health, test: [CMD, /azimuth/deploy/compose/health-check, "7400"]}
 
 # The command line and the shop's load balancer share this environment.
@@ -178,6 +178,7 @@ services:
       services/host-agent/src/main.ts --name router-1 --zone az-1 --kind request-router --listen 0.0.0.0:7300
       --admin 127.0.0.1:7400 --restart on-crash -- deploy/entrypoint services/request-router/src/main.ts
       --name router-1 --zone az-1 --listen 0.0.0.0:8000 --http 0.0.0.0:7400 --region us-east-1
+      --known-nodes /data/router-1
     networks: [az-1, backbone]
   router-2:
     <<: *router
@@ -185,6 +186,7 @@ services:
       services/host-agent/src/main.ts --name router-2 --zone az-2 --kind request-router --listen 0.0.0.0:7300
       --admin 127.0.0.1:7400 --restart on-crash -- deploy/entrypoint services/request-router/src/main.ts
       --name router-2 --zone az-2 --listen 0.0.0.0:8000 --http 0.0.0.0:7400 --region us-east-1
+      --known-nodes /data/router-2
     networks: [az-2, backbone]
   router-3:
     <<: *router
@@ -192,6 +194,7 @@ services:
       services/host-agent/src/main.ts --name router-3 --zone az-3 --kind request-router --listen 0.0.0.0:7300
       --admin 127.0.0.1:7400 --restart on-crash -- deploy/entrypoint services/request-router/src/main.ts
       --name router-3 --zone az-3 --listen 0.0.0.0:8000 --http 0.0.0.0:7400 --region us-east-1
+      --known-nodes /data/router-3
     networks: [az-3, backbone]
 
   # The endpoint: http://balancer:8000 in the default network. It is healthy when requests succeed.
@@ -344,6 +347,7 @@ volumes:
   credentials:
   tables:
   console:
+  routers:
   tls:
   node-1:
   node-2:

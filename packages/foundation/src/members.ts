@@ -25,6 +25,10 @@ export function parseMembers(text: string): readonly Member[] {
   return members;
 }
 
+export function formatMembers(members: readonly Member[]): string {
+  return members.map(({ name, zone, endpoint }) => `${name}=${zone}=${endpoint}`).join(",");
+}
+
 /** Returns the numbers (positions from 1) of the nodes on which group 0 starts: the first member of each zone. */
 export function controlFounders(members: readonly Member[]): readonly number[] {
   const zones = new Set<string>();

@@ -66,6 +66,8 @@ export interface RouterArguments {
   readonly origins: readonly string[];
   /** A file that exists until the tables of --tables have been created. */
   readonly startingFile: string | undefined;
+  /** A file in which the router remembers the nodes that `--members` does not name. */
+  readonly knownNodesFile: string | undefined;
   readonly config: RequestRouterConfig;
 }
 
@@ -77,6 +79,7 @@ export const routerFlags = {
   cluster: { kind: "text", default: "azimuth" },
   instance: { kind: "text" },
   members: { kind: "text", required: true },
+  "known-nodes": { kind: "text" },
   http: { kind: "text", default: "127.0.0.1:0" },
   "http-names": { kind: "text" },
   // `--record off` is the older form of --no-record.
@@ -125,6 +128,7 @@ export function parseRouterArguments(
     rejectGet: options.rejectGet,
     origins: originsIn(options.allowOrigins),
     startingFile: flags["starting-file"] === "" ? undefined : flags["starting-file"],
+    knownNodesFile: flags["known-nodes"] === "" ? undefined : flags["known-nodes"],
     config: {
       ...options,
       name: flags.name,

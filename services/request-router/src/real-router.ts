@@ -38,6 +38,7 @@ import { createSignalMetrics } from "./metrics/signal-metrics.ts";
 import { createForwarder } from "./other-services/real-forwarder.ts";
 import { createGate } from "./ports/public-key-gate.ts";
 import { openWhenStarted } from "./ports/real-starting-file.ts";
+import { KnownNodes } from "./real-known-nodes.ts";
 import { recordRoutes, replicationRoutes } from "./record/record-routes.ts";
 import { gatewayOf, openRegions } from "./regions/real-regions.ts";
 import { createRequestRouter, type RequestRouter, type RequestRouterDeps } from "./request-router.ts";
@@ -90,6 +91,7 @@ function start(
   const regions = openRegions({ clock, random, faults, scope, log, tlsFolder: tls.folder }, args.regions);
   const buckets = { ...args.buckets, scope };
   const isComplete = (): boolean => router.map().isArchiveEncrypted === true;
+  const known = args.knownNodesFile ? new KnownNodes(args.knownNodesFile, config.members, log) : undefined;
   const router: RequestRouter = createRequestRouter(
     {
       clock,
@@ -109,8 +111,9 @@ function start(
       history: openRealArchive(buckets),
       envelopes: { seal, unseal },
     },
-    { ...config, ownHosts },
+    { ...config, ownHosts, members: known?.members ?? config.members },
   );
+  if (known !== undefined) router.watchNodes((nodes) => known.remember(nodes));
   router.start();
   const certificates = publicCertificates({ certificate: args.certificate, folder: tls.folder, hosts }, log);
   const serve = ({ vpcEndpoint, ...at }: ClientPort, onListening: (port: number) => void) =>

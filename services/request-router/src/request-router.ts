@@ -19,6 +19,7 @@ import type { createGlobalTables } from "@azimuth/global-tables/global-tables.ts
 import { createClientTokens, type ClientTokens } from "@azimuth/cluster/client/client-tokens.ts";
 import type { BatchDispatcher } from "@azimuth/cluster/delivery/dispatch.ts";
 import type { ClusterMap } from "@azimuth/cluster/map/cluster-map.ts";
+import { watchNodes } from "@azimuth/cluster/map/node-names.ts";
 import { routerOperations } from "@azimuth/operations/registry.ts";
 import type { ReadMode } from "@azimuth/operator/read-mode.ts";
 import type { Readiness } from "@azimuth/operator/hosting/readiness.ts";
@@ -140,6 +141,8 @@ export interface RequestRouter {
   /** Whether a service's REST API owns the path, so that `handleOther` takes requests of every method. */
   isRestPath(path: string): boolean;
   map(): ClusterMap;
+  /** Calls `listener` with the cluster's nodes after each change of the map. */
+  watchNodes(listener: (nodes: readonly Member[]) => void): void;
   /** Returns the names of the nodes that respond, directly or through a relay. */
   reached(): readonly string[];
   readonly metrics: RouterMetrics;
@@ -193,6 +196,7 @@ export function createRequestRouter(deps: RequestRouterDeps, config: RequestRout
     isRestPath: (path) => restPaths.some((prefix) => path.startsWith(prefix)),
     usage: () => admission.usage(),
     map: () => cluster.follower.map(),
+    watchNodes: (listener) => watchNodes(cluster.follower, listener),
     isReady: canServe,
     avoidance,
     state: () => (canServe() ? (avoidance() ?? "healthy") : "unhealthy"),

@@ -81,3 +81,8 @@ export function nodesKnownTo(follower: MapFollower, members: readonly Member[]):
   const nodes = [...follower.nodes()].filter((node) => node.retired !== true);
   return nodes.length > 0 ? nodes : members;
 }
+
+/** Calls `listener` with the nodes that have an address, after each change of the map. */
+export function watchNodes(follower: MapFollower, listener: (nodes: readonly Member[]) => void): void {
+  follower.onChange(() => listener(nodesKnownTo(follower, []).filter(({ endpoint }) => endpoint !== "")));
+}

@@ -1,0 +1,38 @@
+import assert from "node:assert/strict";
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, test } from "node:test";
+import { KnownNodes } from "../src/real-known-nodes.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "azimuth-known-"));
+after(() => rmSync(folder, { recursive: true }));
+const node = (number: number) => ({ name: `node-${number}`, zone: "az-1", endpoint: `node-${number}:7101` });
+const founders = [node(1), node(2)];
+
+function open(name: string) {
+  const warnings: string[] = [];
+  const log = { warn: (message: string) => warnings.push(message) };
+  return { warnings, known: new KnownNodes(join(folder, name), founders, log as never) };
+}
+
+test("a restarted router knows the nodes that have replaced its members, and forgets removed ones", () => {
+  const { known } = open("replaced");
+  known.remember([node(2), node(7), node(8)]);
+  known.remember([node(8), node(9)]);
+  assert.deepEqual(open("replaced").known.members, [...founders, node(8), node(9)]);
+});
+
+test("a router of the founding nodes writes no file", () => {
+  open("unchanged").known.remember(founders);
+  assert.equal(existsSync(join(folder, "unchanged")), false);
+});
+
+test("a damaged file or a missing folder is logged, and the router keeps its members", () => {
+  writeFileSync(join(folder, "damaged"), "\0\0");
+  const damaged = open("damaged");
+  assert.deepEqual([damaged.known.members, damaged.warnings], [founders, ["could not read the known nodes"]]);
+  const missing = open("missing/file");
+  missing.known.remember([node(7)]);
+  assert.deepEqual([missing.known.members, missing.warnings], [founders, ["could not store the known nodes"]]);
+});

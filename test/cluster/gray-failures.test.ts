@@ -110,7 +110,7 @@ for (const [ms, evidence] of [
     );
     assert.match(problems.join(), new RegExp(`${target} is degraded: ${evidence}`));
     for (let count = 0; count < 20; count++) await put();
-    await untilEvent(`${target} is degraded and gives up its leaderships because ${evidence}`);
+    await untilEvent(`${target} is degraded because ${evidence}`);
     await healthyLeader();
     await untilEvent(`${target} is no longer degraded`);
   });

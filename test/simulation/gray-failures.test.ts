@@ -196,7 +196,25 @@ test("a follower that is cut from its leader stays current, and notices its cras
   assert.ok(percentile(await cluster.load(2000), 1) < 300);
 });
 
-test("an idle cluster sends no more messages and syncs no more often for the detection", async () => {
+for (const [fault, cause] of [
+  [{ kind: "slow-disk", ms: 100 }, "slow-disk"],
+  [{ kind: "delay", ms: 100 }, "slow-network"],
+] as const) {
+  test(`without masking, a node with a ${fault.kind} is found degraded, and keeps its leaders and its reads`, async () => {
+    const cluster = await startSettled("unmasked", { maskGrayFailures: false });
+    const led = cluster.ledBy("node-1");
+    cluster.inject({ ...fault, target: "node-1" });
+    await cluster.load(6000);
+    assert.deepEqual(cluster.degraded(), [`node-1 ${cause}`]);
+    const reads = (await cluster.load(3000)).filter(({ kind }) => kind === "eventual read");
+    assert.deepEqual(
+      [led > 0, cluster.ledBy("node-1") >= led, reads.some(({ node }) => node === "node-1")],
+      [true, true, true],
+    );
+  });
+}
+
+test("an idle cluster sends no more messages and syncs no more often for the masking", async () => {
   const costs: number[][] = [];
   for (const maskGrayFailures of [true, false]) {
     const cluster = await startSettled("cost", { nodesPerZone: 2, maskGrayFailures });

@@ -67,6 +67,7 @@ export interface HostContext {
   readonly listener?: ReplicaListener | undefined;
   /** Absent if gray failures are not detected. */
   readonly health?: HealthMonitor | undefined;
+  readonly masksGrayFailures?: boolean;
   send(node: number, message: WireMessage): void;
   /** Queues the group for the next turn, after something happened to it. */
   touch(group: Group): void;

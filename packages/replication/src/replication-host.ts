@@ -88,6 +88,8 @@ export interface ReplicationHostOptions {
   readonly listener?: ReplicaListener | undefined;
   /** Absent if gray failures are not detected. */
   readonly health?: HealthListener | undefined;
+  /** Whether the host reacts to what it detects: leaders leave it while it is degraded, and reads avoid slow links. */
+  readonly masksGrayFailures?: boolean | undefined;
 }
 
 export interface HostStats extends HostCounters {
@@ -126,7 +128,7 @@ export interface NodeReplicationHost extends ReplicationHost {
   watchQuiet(group: number, changed: () => void): (() => boolean) | undefined;
   /** Returns why this node is degraded, if it is. */
   degradation(): Degradation | undefined;
-  /** Returns undefined unless gray failures are masked. */
+  /** Returns undefined unless gray failures are detected. */
   delays(): MeasuredDelays | undefined;
   /** Returns this node's rank, unless it is healthy. */
   health(): AnnouncedHealth | undefined;
@@ -162,7 +164,7 @@ class Host implements NodeReplicationHost {
   #stopped = false;
 
   constructor(options: ReplicationHostOptions) {
-    const { node, clock, random, log, engine, logStore, send } = options;
+    const { node, clock, random, log, engine, logStore, send, masksGrayFailures = false } = options;
     const limits = { ...defaultReplicationLimits, ...options.limits };
     const health =
       options.health &&
@@ -183,6 +185,7 @@ class Host implements NodeReplicationHost {
       send,
       limits,
       health,
+      masksGrayFailures,
       awake: new AwakeTime(clock, limits.tickMs + pauseMsMax),
       declaredBytesOf: options.declaredBytesOf,
       snapshotBytesOf: (group) => (options.bytesOf?.(group) ?? 0) + (options.declaredBytesOf?.(group) ?? 0),
@@ -223,7 +226,9 @@ class Host implements NodeReplicationHost {
     const pinnedIndex = (group: Group): number => sender.pinnedIndex(group);
     this.#compaction = new Compaction(context, { appends, applies, flusher }, pinnedIndex);
     this.#turn = new Turn(context, { active: this.#active, appends, applies, heartbeats, sender, receiver });
-    this.#eviction = health && new LeaderEviction(context, health, (group, to) => this.#requestTransfer(group, to));
+    if (health !== undefined && masksGrayFailures) {
+      this.#eviction = new LeaderEviction(context, health, (group, to) => this.#requestTransfer(group, to));
+    }
     this.#healthListener = options.health;
   }
 

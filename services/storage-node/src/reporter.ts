@@ -41,6 +41,7 @@ export interface ReporterDeps {
   readonly partitionBytesMax: number;
   /** Whether the node records events, for which a report gives the cause of a split. */
   readonly hasEvents: boolean;
+  readonly masksGrayFailures?: boolean;
   /** Called with each report for every partition that cannot split. A follower can be hot from its own reads. */
   readonly cannotSplit?: ((partition: number, blocker: SplitBlocker) => void) | undefined;
   identity(): Identity;
@@ -106,7 +107,7 @@ export function createReporter(deps: ReporterDeps): Reporter {
     deps.followTables();
     // A node that can store nothing is as good as down. Its silence keeps the control plane from waiting for it, and
     // eventually has its replicas replaced.
-    if (host.health()?.rank === healthRanks.stalled) return;
+    if (deps.masksGrayFailures === true && host.health()?.rank === healthRanks.stalled) return;
     const damaged = new Set(host.closedReplicas().map(({ group }) => group));
     activeCount = 0;
     const groups = host

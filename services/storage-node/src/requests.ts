@@ -53,7 +53,7 @@ export interface RequestHandlerDeps {
   isIndexLate(): boolean;
   /** Returns whether a scrub has found that a partition's replicas differ, but not which of them is damaged. */
   isDisputed?(group: number): boolean;
-  /** Returns this node's rank, unless it is healthy. */
+  /** Returns this node's rank, unless it is healthy or gray failures are not masked. */
   health?(): AnnouncedHealth | undefined;
   /** Is called for every request, because scrubs treat idle partitions differently. */
   noteUse?(group: number): void;

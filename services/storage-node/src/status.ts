@@ -72,6 +72,8 @@ export interface NodeStatus {
   readonly retiredNodes?: number;
   /** The evidence that the node is much slower than its peers, if it is. */
   readonly degraded?: (Degradation & { readonly reason: string }) | undefined;
+  /** False if the cluster does not react to that by itself. */
+  readonly masksGrayFailures?: false;
   /** The processes that the node reaches through another node. */
   readonly relayed?: readonly RelayedLink[] | undefined;
   readonly delays?: MeasuredDelays | undefined;
@@ -150,7 +152,7 @@ function originOf({ bootstrap }: PartitionRecord, replica: number): MapPartition
 }
 
 export function nodeStatus(parts: {
-  readonly config: { readonly name: string; readonly zone: string };
+  readonly config: { readonly name: string; readonly zone: string; readonly maskGrayFailures?: boolean | undefined };
   readonly identity: Identity;
   readonly host: (ReplicationHost & { stats(): HostStats }) | undefined;
   readonly follower: MapFollower;
@@ -206,6 +208,7 @@ export function nodeStatus(parts: {
     replication: host?.stats(),
     scrub: parts.scrub,
     degraded: degradation && { ...degradation, reason: degradationReason(degradation) },
+    ...(config.maskGrayFailures === false && { masksGrayFailures: false }),
     relayed: parts.relayed,
     delays: parts.delays,
     retiredNodes: [...follower.nodes()].filter(({ retired }) => retired === true).length,

@@ -237,7 +237,7 @@ class NodeProcess implements StorageNode {
       past: this.#past,
       isIndexLate: () => (faults?.of("index-lag").length ?? 0) > 0,
       isDisputed: (group) => this.#opened?.scrubber.isDisputed(group) === true,
-      health: () => this.#opened?.host.health(),
+      health: () => (this.#config.maskGrayFailures === false ? undefined : this.#opened?.host.health()),
       noteUse: (group) => this.#opened?.scrubber.noteUse(group),
       log,
       tracer,

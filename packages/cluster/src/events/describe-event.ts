@@ -102,13 +102,13 @@ export function splitReason(split: SplitCause): string {
 function healthText(facts: Facts<"health">): string {
   switch (facts.cause) {
     case "recovered":
-      return `${facts.node} is no longer degraded, and may lead partitions again`;
+      return `${facts.node} is no longer degraded`;
     case "unstable":
-      return `${facts.node} was absent repeatedly, so leaderships and reads go to other nodes first`;
+      return `${facts.node} was absent repeatedly, so other nodes are preferred to it`;
     case "stable":
       return `${facts.node} has stayed present, and is no longer avoided for its absences`;
     default:
-      return `${facts.node} is degraded and gives up its leaderships because ${degradationReason(facts)}`;
+      return `${facts.node} is degraded because ${degradationReason(facts)}`;
   }
 }
 

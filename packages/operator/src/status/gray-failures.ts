@@ -31,7 +31,7 @@ export function grayFailureProblems(nodes: readonly { readonly name: string; rea
   const textByLink = new Map<string, string>();
   for (const { name, body } of nodes) {
     const { degraded, relayed = [] } = grayFailuresIn(body);
-    if (degraded !== undefined) problems.push(`${name} is degraded: ${degraded.reason}. Leaders and reads avoid it.`);
+    if (degraded !== undefined) problems.push(`${name} is degraded: ${degraded.reason}. ${reactionOf(body)}`);
     // In a cluster with several regions, a node's name begins with its region, which its peers' names lack.
     const region = name.slice(0, name.indexOf("/") + 1);
     for (const { peer, via } of relayed) {
@@ -43,6 +43,11 @@ export function grayFailureProblems(nodes: readonly { readonly name: string; rea
   const links = [...textByLink.values()].slice(0, linksShownMax);
   if (textByLink.size > links.length) links.push(`and ${textByLink.size - links.length} more`);
   return [...problems, `Messages are relayed around broken or slow links: ${links.join("; ")}.`];
+}
+
+function reactionOf(body: unknown): string {
+  const isMasked = (body as { readonly masksGrayFailures?: unknown }).masksGrayFailures !== false;
+  return isMasked ? "Leaders and reads avoid it." : "The masking of gray failures is off.";
 }
 
 /** Takes a router's response to GET /status. A shift needs no sentence, because it is listed as a fault. */

@@ -150,12 +150,13 @@ function wireHost(context: NodeContext, listener: ReplicaListener): NodeReplicat
         replicas: () => context.opened()?.replicas,
       }),
     ...(replication === undefined ? {} : { limits: replication }),
-    health: context.relays && wireHealthListener(context, context.relays),
+    health: wireHealthListener(context),
+    masksGrayFailures: context.config.maskGrayFailures !== false,
     listener,
   });
 }
 
-function wireHealthListener(context: NodeContext, relays: RelayingTransport): HealthListener {
+function wireHealthListener(context: NodeContext): HealthListener {
   const { name, zone } = context.config;
   return {
     zone,
@@ -166,7 +167,7 @@ function wireHealthListener(context: NodeContext, relays: RelayingTransport): He
     },
     suspectLink: (node) => {
       const peer = context.names.nameOf(node);
-      if (peer !== undefined) relays.suspect(peer);
+      if (peer !== undefined) context.relays?.suspect(peer);
     },
     changedStability: (isUnstable) => {
       context.deps.journal?.record({ kind: "health", node: name, cause: isUnstable ? "unstable" : "stable" });
@@ -188,6 +189,7 @@ function wireReporter(context: NodeContext, host: NodeReplicationHost, idleRepor
     random: random.split("reports"),
     partitionBytesMax: context.config.partitionBytesMax ?? defaultPartitionBytesMax,
     hasEvents: journal !== undefined,
+    masksGrayFailures: context.config.maskGrayFailures !== false,
     cannotSplit: journal && createBlockerEvents(journal, clock, (group) => tableOfGroup(context.follower, group)),
     identity: context.identity,
     tables: () => context.follower.tables(),

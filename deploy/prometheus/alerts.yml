@@ -23,6 +23,20 @@ groups:
         annotations:
           summary: Requests are throttled or queued at {{ $labels.process }}.
           runbook: docs/guides/runbook.md#requeststhrottled
+      - alert: RequestsSlow
+        expr: ((((sum by (region, zone, process)
+          (rate(SuccessfulRequestLatency_bucket{Operation=~"GetItem|PutItem|UpdateItem|DeleteItem",le="+Inf"}[20s]))
+          - sum by (region, zone, process)
+          (rate(SuccessfulRequestLatency_bucket{Operation=~"GetItem|PutItem|UpdateItem|DeleteItem",le="0.5"}[20s])))
+          > 0.17) / sum by (region, zone, process)
+          (rate(SuccessfulRequestLatency_bucket{Operation=~"GetItem|PutItem|UpdateItem|DeleteItem",le="+Inf"}[20s])))
+          > 0.050010000000000006)
+        for: 20s
+        labels:
+          severity: critical
+        annotations:
+          summary: Requests are slow at {{ $labels.process }}.
+          runbook: docs/guides/runbook.md#requestsslow
       - alert: ProcessDown
         expr: (max by (region, zone, process) (azimuth_process_state) > 0)
         for: 20s

@@ -71,10 +71,12 @@ function seriesOf(process: Labels): InputSeries[] {
   ];
   return [...new Set([...panels, ...alertRules].flatMap(({ query }) => query.metrics))].sort().flatMap((name) => {
     if (name === "SuccessfulRequestLatency") {
-      let steps: number[] = [];
-      return ["0.01", "0.5", "+Inf"].map((le) => {
-        steps = levels(30).map((step, at) => step + (steps[at] ?? 0));
-        return counter(`${name}_bucket`, { le }, steps);
+      return ["PutItem", "Scan"].flatMap((Operation) => {
+        let steps: number[] = [];
+        return ["0.01", "0.5", "+Inf"].map((le) => {
+          steps = levels(30).map((step, at) => step + (steps[at] ?? 0));
+          return counter(`${name}_bucket`, { le, Operation }, steps);
+        });
       });
     }
     const [, label = "other", values = ["a", "b"]] = variants.find(([pattern]) => pattern.test(name)) ?? [];

@@ -808,6 +808,7 @@ components:
           required: [state, sentence]
           properties:
             state: { enum: [available, unknown, delayed, partial, unavailable] }
+            isSlow: { type: boolean, description: "Present if requests succeed, but many are slow." }
             sentence: { type: string }
         endpoint: { type: [string, "null"] }
         zones:

@@ -47,7 +47,7 @@ export function runbookPage(): string {
     "This page says what to do about each alert. The console's [Signals page](console.md#signals) has the alerts and " +
       "the charts, and so do [Prometheus and Grafana](../reference/metrics.md#alerts-and-the-dashboard). An alert " +
       `fires when its condition has held for ${pendingMs / 1000} s. Up to ` +
-      `${failuresPerSecondMin} failed or throttled requests per second at a router fire none.`,
+      `${failuresPerSecondMin} failed, throttled or slow requests per second at a router fire none.`,
     "Read every alert that fires. One fault can cause several, but alerts at unrelated places mean several faults. " +
       "After a mitigation, check that the charts under **Clients** recover; the alert may fire until the repair.",
     "An alert names a symptom, which can have several causes. To tell them apart, find the sign in its table that " +

@@ -165,6 +165,8 @@ export interface Availability {
    * succeeds; reads may.
    */
   readonly state: "available" | "unknown" | "delayed" | "partial" | "unavailable";
+  /** Set if requests succeed, but many are slow (slow-requests.ts). */
+  readonly isSlow?: true;
   /** The answer and its reason, with a full stop. */
   readonly sentence: string;
 }

@@ -132,6 +132,8 @@ export interface BriefRequests extends RecordedRequests {
 
 export interface Successes {
   readonly userAgent: string;
+  /** Whether these are requests for a single item (slow-requests.ts). A router of version 0.8 does not say. */
+  readonly isSingleItem?: boolean;
   /** The end time of each request, in whole milliseconds before `now`. */
   readonly agesMs: readonly number[];
   /** The duration of each request, in whole microseconds. */

@@ -123,6 +123,15 @@ test("failures of real requests count although nothing explains them", async () 
   assert.equal(sentence, "Some requests fail: 3 of 10 in the last 10 s got ThrottlingException.");
 });
 
+test("requests that succeed slowly are not only said to succeed", async () => {
+  const traffic = { succeeded: 100, failed: 0, error: "", hasJustSucceeded: true, slowItems: { all: 90, slow: 14 } };
+  assert.deepEqual(await answer({}, { traffic }), {
+    state: "available",
+    isSlow: true,
+    sentence: "Requests succeed, but 14 of 90 for a single item in the last 10 s took over 500 ms.",
+  });
+});
+
 test("a delay of some responses, or a partial batch, is no delay of all responses", async () => {
   const late = { kind: "responses", effect: "late", ms: 50 } as const;
   assert.match((await answer({}, active(late))).sentence, /^Responses are delayed/);

@@ -15,10 +15,11 @@ const listFormat = new Intl.ListFormat("en-GB");
  */
 export function withAvailability(summary, availability, hasFaults) {
   if (availability === undefined) return summary;
-  const { state, sentence } = availability;
+  const { state, sentence, isSlow } = availability;
   const text = `${sentence} ${summary.text}`;
   if (state === "unavailable" || state === "partial") return { text, severity: "bad" };
-  return { text, severity: state === "available" && summary.severity === "good" && !hasFaults ? "good" : "warn" };
+  const isGood = state === "available" && isSlow !== true && summary.severity === "good" && !hasFaults;
+  return { text, severity: isGood ? "good" : "warn" };
 }
 
 /** @param {ClusterStatus["availability"]} availability @returns {Summary} */

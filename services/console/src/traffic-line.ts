@@ -12,6 +12,7 @@ import type { UnansweredCall } from "@azimuth/runs/loads/service-client.ts";
 import { percentileOf } from "@azimuth/runs/measures/percentile.ts";
 import { recentSeconds, type RecentTraffic } from "@azimuth/operator/availability/assess-availability.ts";
 import { ownAgents, type BriefRequests, type RequestRecord } from "@azimuth/operator/request-record.ts";
+import { singleItemOperations, slowPercent, slowRequestMs } from "@azimuth/operator/slow-requests.ts";
 import type { TimeBucket } from "@azimuth/runs/report/timeline.ts";
 
 /** The statistics of one second, including the maximum latency. */
@@ -49,6 +50,8 @@ const callMsMax = 60_000;
 const nextAttemptMs = 5_000;
 /** The time within which a router's record of a request is read. */
 const recordDelayMsMax = 2_500;
+/** The requests that have waited for one failover end within fewer seconds than this. */
+const slowSecondsMin = 3;
 /** The number of latency samples kept per second for percentiles. */
 const durationsMax = 5_000;
 
@@ -60,6 +63,8 @@ interface Second {
   /** The attempts that failed, except those whose client had already gone on to another router. */
   errors: number;
   errorNames?: Set<string>;
+  /** The successful attempts for a single item, and the slow ones among them. */
+  items?: { all: number; slow: number };
   /** The latency samples, or undefined once they are discarded. */
   durations: number[] | undefined;
   /** The percentiles of the samples, cleared when one is added. */
@@ -101,11 +106,15 @@ export class TrafficLine {
     }
     const clockOffset = estimateClockOffset(now, { sentAt, receivedAt });
     for (const request of requests) this.#count(request, clockOffset);
-    for (const { agesMs, durationsUs } of successes.filter(({ userAgent }) => isApplication(userAgent))) {
+    for (const { agesMs, durationsUs, isSingleItem = false } of successes.filter(({ userAgent }) =>
+      isApplication(userAgent),
+    )) {
       agesMs.forEach((ageMs, position) => {
         const second = this.#secondAt(Math.floor((now - clockOffset - ageMs) / secondMs));
         second.answered++;
-        addDuration(second, (durationsUs[position] ?? 0) / 1_000);
+        const ms = (durationsUs[position] ?? 0) / 1_000;
+        addDuration(second, ms);
+        if (isSingleItem) countItem(second, ms);
       });
     }
     if (last !== undefined) this.after[router] = last;
@@ -147,7 +156,17 @@ export class TrafficLine {
       for (const name of errorNames) names.add(name);
     }
     const { succeeded, failed } = clients !== undefined && clients.failed > 0 ? clients : recent;
-    return { ...recent, succeeded, failed, error: [...names].toSorted().join(" or ") || "an error or no response" };
+    const error = [...names].toSorted().join(" or ") || "an error or no response";
+    return { ...recent, succeeded, failed, error, ...this.#recentSlowness(now) };
+  }
+
+  #recentSlowness(now: number): Pick<RecentTraffic, "slowItems"> {
+    const current = Math.floor(now / secondMs);
+    const counts = Array.from({ length: recentSeconds }, (_, age) => this.#seconds.get(current - age)?.items);
+    const sum = (field: "all" | "slow"): number => counts.reduce((total, each) => total + (each?.[field] ?? 0), 0);
+    const isLasting = counts.filter((each) => each !== undefined && each.slow > 0).length >= slowSecondsMin;
+    const [all, slow] = [sum("all"), sum("slow")];
+    return isLasting && 100 * slow > slowPercent * all ? { slowItems: { all, slow } } : {};
   }
 
   save(): SavedTraffic {
@@ -200,7 +219,10 @@ export class TrafficLine {
     }
     const first = before?.began ?? began;
     addDuration(second, ended - first);
-    if (!hasFailed(request)) return void second.answered++;
+    if (!hasFailed(request)) {
+      if (singleItemOperations.includes(request.operation)) countItem(second, ended - began);
+      return void second.answered++;
+    }
     second.errors++;
     second.errorNames ??= new Set();
     second.errorNames.add(request.status === 0 ? "no response" : (request.error ?? `HTTP ${request.status}`));
@@ -268,6 +290,12 @@ export class TrafficLine {
 
 function isApplication(client: string): boolean {
   return !ownAgents.some((agent) => client.includes(agent));
+}
+
+function countItem(second: Second, ms: number): void {
+  second.items ??= { all: 0, slow: 0 };
+  second.items.all++;
+  if (ms > slowRequestMs) second.items.slow++;
 }
 
 function addDuration(second: Second, ms: number): void {

@@ -115,6 +115,37 @@ test("a process that stays down fires its alert, and its links count only once i
   assert.deepEqual([summary, zone, end], ["node-2 does not respond.", "az-2", start + 5_000]);
 });
 
+test("slow requests for single items fire an alert, but long scans and polls, a small share or an idle router do not", async () => {
+  const { cluster, watch, after } = setUp();
+  watch.wake();
+  const totals = new Map<string, number>();
+  /** Takes the fast and the slow requests of each operation between two scrapes. */
+  const serve = (counts: Record<string, readonly [fast: number, slow: number]>): void => {
+    cluster.textByHost["router"] = () => {
+      for (const [operation, [fast, slow]] of Object.entries(counts)) {
+        for (const [le, count] of Object.entries({ "0.5": fast, "+Inf": fast + slow })) {
+          const series = `SuccessfulRequestLatency_bucket{le="${le}",Operation="${operation}"}`;
+          totals.set(series, (totals.get(series) ?? 0) + count);
+        }
+      }
+      return [...totals].map(([series, total]) => `${series} ${total}\n`).join("");
+    };
+  };
+  serve({ GetItem: [100, 0], PutItem: [100, 4], Scan: [0, 50], Query: [0, 50], GetRecords: [0, 50] });
+  await after(60);
+  serve({});
+  await after(60);
+  serve({ PutItem: [0, 100] });
+  await after(5);
+  serve({});
+  await after(60);
+  assert.deepEqual(watch.history, []);
+  serve({ GetItem: [100, 0], PutItem: [80, 20] });
+  assert.deepEqual(await after(40), ["RequestsSlow router-1"]);
+  serve({ GetItem: [100, 0] });
+  assert.deepEqual(await after(25), []);
+});
+
 test("lost responses fire an alert if they continue, but one burst or a small share does not", async () => {
   const { cluster, watch, after, figures } = setUp();
   watch.wake();

@@ -148,6 +148,23 @@ test("failures in bursts count without a gap, and the header has the same counts
   assert.deepEqual([line.recent(32_000).succeeded, line.recent(32_000).hasJustSucceeded], [7, false]);
 });
 
+test("requests for single items count as slow if many are for several seconds, unlike scans or a failover", () => {
+  const slowItems = (isSingleItem: boolean, slowAgesMs: number[], fast: number) => {
+    const line = new TrafficLine();
+    const agesMs = [...slowAgesMs, ...Array<number>(fast).fill(100)];
+    const durationsUs = agesMs.map((_, position) => (position < slowAgesMs.length ? 800_000 : 5_000));
+    line.take(
+      { ...records("a", 10_000), successes: [{ userAgent: "app", isSingleItem, agesMs, durationsUs }] },
+      10_000,
+    );
+    return line.recent(10_000).slowItems;
+  };
+  assert.deepEqual(slowItems(true, [500, 2_500, 4_500], 17), { all: 20, slow: 3 });
+  assert.equal(slowItems(false, [500, 2_500, 4_500], 17), undefined);
+  assert.equal(slowItems(true, [500, 2_500, 4_500], 97), undefined);
+  assert.equal(slowItems(true, [900, 950, 1_050, 1_100], 16), undefined);
+});
+
 test("the recent failures are named by all of their errors, and a load's recorded call is not counted again", () => {
   const line = new TrafficLine();
   const failures = [

@@ -250,7 +250,7 @@ test("the brief form reduces first attempts that succeeded to their times, and l
   const { missed, last, successes, requests } = recorder.readBrief(0, 10);
   assert.deepEqual(
     [missed, last, successes],
-    [1, 4, [{ userAgent: "sdk", agesMs: [3, 0], durationsUs: [1_500, 1_500] }]],
+    [1, 4, [{ userAgent: "sdk", isSingleItem: true, agesMs: [3, 0], durationsUs: [1_500, 1_500] }]],
   );
   assert.deepEqual(
     requests.map(({ number, input }) => [number, input]),

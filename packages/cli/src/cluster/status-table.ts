@@ -86,7 +86,7 @@ function deletedLine({ deletedTables: count }: ClusterStatus): string {
 function availabilityLine({ availability }: ClusterStatus, { colour }: TableOptions): string {
   if (availability === undefined) return "";
   const colours = {
-    available: undefined,
+    available: availability.isSlow === true ? "yellow" : undefined,
     unknown: "yellow",
     delayed: "yellow",
     partial: "red",

@@ -5,6 +5,7 @@
 // No evidence comes from a request of its own to a table, so the answer changes no data, metric, cost or verdict.
 import type { CurrentFault } from "@azimuth/faults/fault.ts";
 import type { Availability, ClusterStatus, RegionDetails, RouterView } from "../cluster-status.ts";
+import { slowRequestMs } from "../slow-requests.ts";
 import { faultImpairments } from "./fault-impairments.ts";
 import { failing, unknown, type Impairment } from "./impairment.ts";
 import { partitionImpairments } from "./partition-impairments.ts";
@@ -42,6 +43,8 @@ export interface RecentTraffic {
   readonly error: string;
   /** Whether one has succeeded at the end of the window. Earlier successes must not hide a new outage. */
   readonly hasJustSucceeded: boolean;
+  /** The counts of the successful requests for a single item; present only while too many of them are slow. */
+  readonly slowItems?: { readonly all: number; readonly slow: number };
 }
 
 const worstFirst = ["unavailable", "partial", "delayed", "unknown"] as const;
@@ -59,10 +62,20 @@ export function assessAvailability(evidence: AvailabilityEvidence): Availability
   // The routers have no record of a request that failed at the endpoint.
   const isShownByTraffic = traffic?.hasJustSucceeded === true && (endpoint?.failed ?? 0) === 0;
   if (impairment === undefined || (impairment.state === "unknown" && isShownByTraffic)) {
-    return { state: "available", sentence: "Requests succeed." };
+    return availableWith(traffic?.slowItems);
   }
   const { state, effect, cause } = impairment;
   return { state, sentence: `${effect.charAt(0).toUpperCase()}${effect.slice(1)}: ${cause}.` };
+}
+
+function availableWith(items: RecentTraffic["slowItems"]): Availability {
+  if (items === undefined) return { state: "available", sentence: "Requests succeed." };
+  const share = `${items.slow} of ${items.all} for a single item in the last ${recentSeconds} s`;
+  return {
+    state: "available",
+    isSlow: true,
+    sentence: `Requests succeed, but ${share} took over ${slowRequestMs} ms.`,
+  };
 }
 
 function worstOf(impairments: readonly Impairment[]): Impairment | undefined {

@@ -1,9 +1,11 @@
 // The alerts. The console evaluates them itself, and `npm run docs` generates Prometheus' rules from the same list.
 // A summary states a symptom; runbook.ts says how to find its cause.
+import { slowPercent } from "@azimuth/operator/slow-requests.ts";
 import {
   bestRoundTrips,
   byProcess,
   impairedPartitions,
+  itemRequests,
   linksDown,
   lostResponses,
   processGauge,
@@ -12,6 +14,7 @@ import {
   queued,
   requests,
   serverErrors,
+  slowRequests,
   syncs,
 } from "./panels.ts";
 import { above, aggregate, andOn, calculate, copyLabel, equalTo, or, outliers, type Query } from "./query.ts";
@@ -32,8 +35,8 @@ export const failingPercent = 2;
 /** Under a light load, a single failure would exceed that share. No count gives this exact rate. */
 export const failuresPerSecondMin = 0.17;
 
-function isFrequent(failures: Query): Query {
-  return above(calculate(above(failures, failuresPerSecondMin), "/", requests), failingPercent / 100);
+function isFrequent(failures: Query, all = requests, percent = failingPercent): Query {
+  return above(calculate(above(failures, failuresPerSecondMin), "/", all), percent / 100);
 }
 
 const respondingPeers = copyLabel(equalTo(processState, 0), { from: "process", to: "peer" });
@@ -55,6 +58,13 @@ export const alertRules = [
     severity: "critical",
     summary: "Requests are throttled or queued at {{process}}.",
     query: or(isFrequent(processRate("azimuth_requests_total", { result: "throttled" })), above(queued, 0)),
+  },
+  {
+    name: "RequestsSlow",
+    severity: "critical",
+    summary: "Requests are slow at {{process}}.",
+    // At exactly one request in twenty, rounding would otherwise decide.
+    query: isFrequent(slowRequests, itemRequests, slowPercent + 0.001),
   },
   {
     name: "ProcessDown",

@@ -1,5 +1,6 @@
 // The charts of the console's Signals page. `npm run docs` generates the Grafana dashboard from the same list.
-import { above, aggregate, calculate, metric, or, quantile, rate, type Query } from "./query.ts";
+import { singleItemOperations, slowRequestMs } from "@azimuth/operator/slow-requests.ts";
+import { above, aggregate, calculate, metric, or, quantile, rate, rateUpTo, type Query } from "./query.ts";
 import type { Labels } from "./samples.ts";
 
 export interface Panel {
@@ -37,6 +38,14 @@ export const queued = aggregate("sum", byProcess, metric("WaitingRequests"));
 export const processState = processGauge("azimuth_process_state");
 export const linksDown = aggregate("max", byLink, metric("azimuth_link_down"));
 export const impairedPartitions = aggregate("max", ["lacking"], metric("azimuth_impaired_partitions"));
+
+function itemRequestsWithin(ms: number): Query {
+  const wanted = { Operation: singleItemOperations };
+  return aggregate("sum", byProcess, rateUpTo(ms / 1_000, "SuccessfulRequestLatency", wanted));
+}
+
+export const itemRequests = itemRequestsWithin(Infinity);
+export const slowRequests = calculate(itemRequests, "-", itemRequestsWithin(slowRequestMs));
 
 function mean(by: readonly string[], { total, count }: { readonly total: string; readonly count: string }): Query {
   return calculate(aggregate("sum", by, rate(total)), "/", above(aggregate("sum", by, rate(count)), 0));

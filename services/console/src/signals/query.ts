@@ -2,7 +2,7 @@
 // evaluated by the console. deploy/test/prometheus.test.ts compares the results of the two.
 //
 // Every aggregation and match also uses the label `region`, because process names repeat in each region.
-import { formatLabels, pickLabels, type Labels, type Sample } from "./samples.ts";
+import { formatLabels, pickLabels, type Sample } from "./samples.ts";
 
 export interface Query {
   /** The names of the metrics that it reads. */
@@ -22,12 +22,22 @@ export interface Scrape {
 export const scrapeIntervalMs = 5_000;
 export const rateWindowMs = 20_000;
 
-export function metric(name: string, wanted: Labels = {}): Query {
-  const matches = ({ labels }: Sample) => Object.entries(wanted).every(([label, value]) => labels[label] === value);
+/** For each label, the value that it must have, or a list of words of which it must be one. */
+export type Matchers = Readonly<Record<string, string | readonly string[]>>;
+
+export function metric(name: string, wanted: Matchers = {}): Query {
+  const conditions = Object.entries(wanted);
+  const matches = ({ labels }: Sample) =>
+    conditions.every(([label, value]) =>
+      typeof value === "string" ? labels[label] === value : value.includes(labels[label] ?? ""),
+    );
+  const texts = conditions.map(([label, value]) =>
+    typeof value === "string" ? formatLabels({ [label]: value }) : `${label}=~"${value.join("|")}"`,
+  );
   return {
     metrics: [name],
     text(scope = "") {
-      const matchers = [formatLabels(wanted), scope].filter((part) => part !== "");
+      const matchers = [...texts, scope].filter((part) => part !== "");
       return matchers.length === 0 ? name : `${name}{${matchers.join(",")}}`;
     },
     evaluate: (scrapes) => scrapes.at(-1)?.samplesByName.get(name)?.filter(matches) ?? [],
@@ -35,7 +45,7 @@ export function metric(name: string, wanted: Labels = {}): Query {
 }
 
 /** Returns a counter's increase per second. */
-export function rate(name: string, wanted: Labels = {}): Query {
+export function rate(name: string, wanted: Matchers = {}): Query {
   const counter = metric(name, wanted);
   return {
     metrics: [name],
@@ -79,6 +89,12 @@ export function aggregate(operator: keyof typeof reducers, by: readonly string[]
         group.map(({ value }) => value).reduce((one, other) => reducers[operator](one, other)),
       ),
   );
+}
+
+/** Returns the rate of a histogram's observations up to `bound`, which is that of a bucket or Infinity. */
+export function rateUpTo(bound: number, histogram: string, wanted: Matchers): Query {
+  const le = bound === Infinity ? "+Inf" : String(bound);
+  return { ...rate(`${histogram}_bucket`, { ...wanted, le }), metrics: [histogram] };
 }
 
 /** Returns a quantile of a histogram's recent observations. */
@@ -142,7 +158,11 @@ export function copyLabel(query: Query, { from, to }: { readonly from: string; r
   );
 }
 
-const operations = { "+": reducers.sum, "/": (one: number, other: number) => one / other };
+const operations = {
+  "+": reducers.sum,
+  "-": (one: number, other: number) => one - other,
+  "/": (one: number, other: number) => one / other,
+};
 
 /** Calculates with the samples that have the same labels on both sides. */
 export function calculate(left: Query, operator: keyof typeof operations, right: Query): Query {

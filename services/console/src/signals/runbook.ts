@@ -1,5 +1,6 @@
 // What an operator does about each alert. The console shows an entry beside its alert, and `npm run docs` generates
 // docs/guides/runbook.md from them.
+import { slowPercent, slowRequestMs } from "@azimuth/operator/slow-requests.ts";
 import { failingPercent, type AlertName } from "./alert-rules.ts";
 import type { PanelId } from "./panels.ts";
 import { rateWindowMs } from "./query.ts";
@@ -65,6 +66,30 @@ export const runbook: Readonly<Record<AlertName, RunbookEntry>> = {
         cause: "The cluster is overloaded.",
         action: "Reduce the load, or add nodes.",
       },
+    ],
+  },
+  RequestsSlow: {
+    meaning:
+      `Over ${slowPercent}% of a router's successful requests for a single item take more than ${slowRequestMs} ms. ` +
+      "Queries, scans, batches, transactions and reads of streams do not count.",
+    panels: ["latency", "round-trip", "sync", "leaders", "down", "queues"],
+    cases: [
+      {
+        sign: "The round trips of one zone's nodes stand out, and the other zones are healthy.",
+        cause: "The zone's links are slow, and it still has leaders or traffic.",
+        action: shift,
+      },
+      {
+        sign: "Only one router is slow, and no node stands out.",
+        cause: "That router or its network is slow.",
+        action: shift,
+      },
+      {
+        sign: "A node is slow, and a second zone is down or slow too.",
+        cause: "Every quorum includes a slow node, so moving the leaders does not help.",
+        action: twoZones,
+      },
+      { sign: "Requests are queued.", cause: "The cluster is overloaded.", action: "Reduce the load, or add nodes." },
     ],
   },
   ProcessDown: {

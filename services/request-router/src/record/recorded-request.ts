@@ -52,7 +52,10 @@ export interface RecordedRequest {
   readonly bytes: number;
 }
 
-export interface RequestOutline extends Pick<RecordedRequest, "userAgent" | "attempts" | "began" | "ended" | "status"> {
+export interface RequestOutline extends Pick<
+  RecordedRequest,
+  "operation" | "userAgent" | "attempts" | "began" | "ended" | "status"
+> {
   readonly hasInvocation: boolean;
 }
 

@@ -10,6 +10,7 @@ import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { HotKey } from "@azimuth/operator/capacity-report.ts";
 import type { BriefRequests, RecordDetail, RecordedRequests, RequestRecord } from "@azimuth/operator/request-record.ts";
+import { singleItemOperations } from "@azimuth/operator/slow-requests.ts";
 import type { HttpResponse } from "@azimuth/aws-protocol/http-response.ts";
 import type { RouterRequest } from "@azimuth/aws-protocol/router-request.ts";
 import { hotKeysIn, isThrottling } from "./hot-keys.ts";
@@ -157,7 +158,8 @@ export class Recorder {
     const first = Math.max(after > this.#newest ? 1 : after + 1, this.#oldest);
     const last = Math.min(this.#newest, first + limit - 1);
     const requests: RequestRecord[] = [];
-    const successesByAgent = new Map<string, { userAgent: string; agesMs: number[]; durationsUs: number[] }>();
+    type Growing = { userAgent: string; isSingleItem: boolean; agesMs: number[]; durationsUs: number[] };
+    const [ofItems, ofOthers] = [new Map<string, Growing>(), new Map<string, Growing>()];
     for (let number = first; number <= last; number++) {
       const outline = this.#ring.outline(number);
       if (!isFirstSuccess(outline)) {
@@ -165,15 +167,17 @@ export class Recorder {
         requests.push(this.#describe({ ...recorded, keys: [], writes: undefined, documents: undefined }, number));
         continue;
       }
-      const { userAgent = "", began, ended } = outline;
+      const { operation, userAgent = "", began, ended } = outline;
+      const isSingleItem = singleItemOperations.includes(operation);
+      const successesByAgent = isSingleItem ? ofItems : ofOthers;
       let successes = successesByAgent.get(userAgent);
       if (successes === undefined) {
-        successesByAgent.set(userAgent, (successes = { userAgent, agesMs: [], durationsUs: [] }));
+        successesByAgent.set(userAgent, (successes = { userAgent, isSingleItem, agesMs: [], durationsUs: [] }));
       }
       successes.agesMs.push(Math.round(page.now - this.#startedAt - ended));
       successes.durationsUs.push(Math.round((ended - began) * 1_000));
     }
-    return { ...page, requests, last, successes: [...successesByAgent.values()] };
+    return { ...page, requests, last, successes: [...ofItems.values(), ...ofOthers.values()] };
   }
 
   /** Returns the hot keys among the recorded requests. */

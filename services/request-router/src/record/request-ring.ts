@@ -67,8 +67,9 @@ export class RequestRing {
   outline(number: number): RequestOutline {
     const slot = number % this.#requests.length;
     const first = slot * numbersPerSlot;
-    const { userAgent, attempts, invocation } = this.#requests[slot] as RecordedRequest;
+    const { operation, userAgent, attempts, invocation } = this.#requests[slot] as RecordedRequest;
     return {
+      operation,
       userAgent,
       attempts,
       hasInvocation: invocation !== undefined,

@@ -37,6 +37,8 @@ import type {
   RootKey,
 } from "@azimuth/cluster/control/commands.ts";
 import { earliestTime } from "./autoadmin/cluster-time.ts";
+import { pendingOperations } from "./autoadmin/pending-operations.ts";
+import type { PendingOperation } from "@azimuth/cluster/control/obstacles.ts";
 import { ClockJumpWatch } from "./clock-jump-watch.ts";
 import { ControlMachine } from "./state/control-machine.ts";
 import { encodeEffects, eventsIn, type ControlEffect } from "./state/control-records.ts";
@@ -88,6 +90,8 @@ export interface ControlPlane extends StateMachine, MapSource {
   report(report: NodeReport): void;
   map(): ClusterMap;
   isLeading(): boolean;
+  /** Returns the drains and the rebalancing that are not finished; undefined on a replica that does not lead. */
+  pendingOperations(): readonly PendingOperation[] | undefined;
   /** Lists the restore points that archives must keep now; `done` never runs on a replica that does not lead. */
   archives(done: (archives: readonly KeptArchive[]) => void): void;
   archiveDescriptions(): ArchiveDescriptions;
@@ -286,6 +290,10 @@ class GroupZero implements ControlPlane {
     return this.#leading;
   }
 
+  pendingOperations(): readonly PendingOperation[] | undefined {
+    return this.#leading ? pendingOperations(this.#autoadmin.view(this.#machine.state)) : undefined;
+  }
+
   archives(done: (archives: readonly KeptArchive[]) => void): void {
     if (!this.#leading || this.#closed) return;
     this.#deps.host.readIndex(controlGroup, (result) => {
@@ -387,6 +395,7 @@ class GroupZero implements ControlPlane {
       now: this.#autoadmin.time(state).now,
       random,
       options: this.#config,
+      viewOf: (decided) => this.#autoadmin.view(decided),
       sizesOf: (table) => this.#autoadmin.tableSizes(state, table),
       restorableTo: (table) => this.#autoadmin.restorableTo(state, table),
       archivedThrough: (table) => this.#autoadmin.archivedThrough(state, table),

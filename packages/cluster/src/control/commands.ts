@@ -3,6 +3,7 @@
 // are plain data for MessagePack.
 //
 // The body of a request with the method "control" is a ControlRequest, and that of its response a ControlOutcome.
+import type { Obstacle } from "./obstacles.ts";
 import type { LeaseRequest, Grants } from "@azimuth/capacity/lease.ts";
 import type { FastClock } from "@azimuth/model/archives/archive-time.ts";
 import type { GlobalTableEventCommand, JoinGlobalTableCommand } from "@azimuth/model/replicas/replica-commands.ts";
@@ -51,6 +52,17 @@ export interface NodeActionCommand {
   readonly operation: "NodeWish";
   readonly name: string;
   readonly wish: NodeAction;
+  /** Whether a drain takes unsafe steps instead of waiting. It also applies to a drain in progress. */
+  readonly force?: boolean;
+}
+
+/**
+ * Asks what a drain would wait for, and changes nothing. It is rejected if the drain would be. It is no member of
+ * NodeActionCommand, because version 0.8 would ignore that member and drain the node.
+ */
+export interface CheckDrainCommand {
+  readonly operation: "CheckDrain";
+  readonly name: string;
 }
 
 export interface CreateCredentialCommand {
@@ -237,6 +249,7 @@ export type ControlCommand =
   | RegisterNodeCommand
   | SetNodeStateCommand
   | NodeActionCommand
+  | CheckDrainCommand
   | ForgetNodeCommand
   | ArchiveEncryptedCommand
   | CreateCredentialCommand
@@ -262,6 +275,8 @@ export type ControlRequest = ControlCommand | DrawCapacityCommand;
 /** The outcome of a control request. Which members are present depends on the operation. */
 export interface ControlOutcome extends TableCommandOutcome {
   readonly node?: NodeRecord;
+  /** For a check: why the step is not safe now. It is empty if the step is safe. */
+  readonly obstacles?: readonly Obstacle[];
   /** For StartSplit: the number of the new partition, and its first token. */
   readonly child?: number;
   readonly at?: string;
@@ -286,6 +301,6 @@ export type ControlResponse =
   | { readonly status: "unavailable"; readonly reason: string };
 
 /** Returns the command for an operator's action on a node. Its names are part of the wire format. */
-export function nodeActionCommand(name: string, action: NodeAction): ControlCommand {
-  return { operation: "NodeWish", name, wish: action };
+export function nodeActionCommand(name: string, action: NodeAction, { force = false } = {}): ControlCommand {
+  return { operation: "NodeWish", name, wish: action, ...(force && { force }) };
 }

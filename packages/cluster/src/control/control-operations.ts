@@ -13,6 +13,7 @@ const operations: Readonly<Record<ControlRequest["operation"], true>> = {
   RegisterNode: true,
   SetNodeState: true,
   NodeWish: true,
+  CheckDrain: true,
   CreateCredential: true,
   DeleteCredential: true,
   ChangeAccount: true,

@@ -115,8 +115,21 @@ export interface NodeReport {
   /** The node's health (replication's health-rank.ts); both are absent for a healthy node. */
   readonly rank?: number;
   readonly isDegraded?: boolean;
-  /** True if the node's disk is nearly full. It still serves reads, but is the last choice for a new replica. */
+  /** True if the node's disk is nearly full. It still serves reads, but no replica moves to it. */
   readonly lacksSpace?: boolean;
+  /** True if the node's syncs take half an election timeout or more, whatever those of its peers take. */
+  readonly hasSlowDisk?: boolean;
+  /** Version 0.8 does not report its links. */
+  readonly links?: LinkReport;
+}
+
+/** A node's links to other nodes, which are given by their numbers. */
+export interface LinkReport {
+  /** The nodes from which a message has arrived within an election timeout. */
+  readonly heard: readonly number[];
+  /** Those to which a round trip takes half an election timeout or more. */
+  readonly slow?: readonly number[];
+  readonly relayed?: readonly { readonly peer: number; readonly via: number }[];
 }
 
 /** Builds the report of one group from the replication host's view of it. */

@@ -24,6 +24,8 @@ export interface NodeRecord {
   /** The random identity of the node's data directory. */
   readonly incarnation: string;
   readonly state: NodeState;
+  /** True while the node is draining, if the operator has asked for its replicas to move even when that is unsafe. */
+  readonly isDrainForced?: boolean;
   /** True if the node lost its disk and its name now has another number. A retired node never returns. */
   readonly retired?: boolean;
   /** The `protocolVersion` with which the node last registered (key-splits.ts). Absent for 0. */

@@ -36,6 +36,7 @@ import { planDisputes } from "./plan-disputes.ts";
 import { planTables } from "./plan-tables.ts";
 import { plan, planPartitions } from "./plan.ts";
 import { SettledPartitions } from "./settled-partitions.ts";
+import { TransferAttempts } from "./transfer-attempts.ts";
 
 /** The deleted groups that may be remembered, however few partitions exist. */
 const deletedGroupsMax = 100;
@@ -61,6 +62,8 @@ export interface Autoadmin {
   /** Plans only the changes of tables and indexes. Returns false if it must wait for its commands in flight. */
   runTables(state: ControlState): boolean;
   time(state: ControlState): ClusterTime;
+  /** Returns a state together with the latest reports, from which the safety of a step is decided. */
+  view(state: ControlState): ClusterView;
   /** Sums the sizes reported by one replica of each of the table's partitions, the leader if there is one. */
   tableSizes(state: ControlState, table: TableDefinition): NonNullable<ControlOutcome["sizes"]>;
   /** Returns the table's latest restorable time, in milliseconds since 1970: now, or earlier while archiving fails. */
@@ -77,6 +80,7 @@ interface Memory extends Observations {
   readonly reports: Map<number, ReceivedReport>;
   joinedAtByNode?: ReadonlyMap<number, number>;
   readonly lastTransferByGroup: Map<number, number>;
+  readonly transfers: TransferAttempts;
   readonly loads: LeaderLoads;
   readonly archiveClocks: ArchiveClockWatch;
   readonly settled: SettledPartitions;
@@ -103,6 +107,7 @@ export function createAutoadmin(deps: AutoadminDeps, options: AutoadminOptions):
     deps.log.info("autoadmin instructs a leader", { node, kind: instruction.kind, group: instruction.group });
     if (instruction.kind === "transfer-leader") {
       memory.lastTransferByGroup.set(instruction.group, deps.clock.now());
+      memory.transfers.note(instruction.group, instruction.to, deps.clock.now());
       memory.lastBalanceAt = deps.clock.now();
     }
     deps.instruct(node, instruction);
@@ -132,6 +137,7 @@ export function createAutoadmin(deps: AutoadminDeps, options: AutoadminOptions):
       memory.joinedAtByNode = noteJoined(state, memory, now);
       maybeForgetDeleted(state, memory);
       const view = viewCluster(state, memory, options, now, wallNow());
+      memory.transfers.review(view.group, now);
       if (isBusy(view)) memory.lastBusyAt = now;
       const ofPartitions = planUnsettled(view, memory);
       const shifts = deps.agreedClock?.isUndecided() === true ? [] : memory.archiveClocks.plan(view);
@@ -144,6 +150,7 @@ export function createAutoadmin(deps: AutoadminDeps, options: AutoadminOptions):
       return true;
     },
     time: (state) => observedTime(state, memory, options, { now: deps.clock.now(), wallNow: wallNow() }),
+    view: (state) => viewCluster(state, memory, options, deps.clock.now(), wallNow()),
     restorableTo(state, table) {
       const { clock } = deps;
       const view = viewCluster(state, memory, options, clock.now(), wallNow());
@@ -223,6 +230,7 @@ function emptyMemory(now: number, { partitionUnits }: AutoadminOptions): Memory 
     reports: new Map(),
     missingSince: new Map(),
     lastTransferByGroup: new Map(),
+    transfers: new TransferAttempts(),
     loads: new LeaderLoads(partitionUnits),
     archiveClocks: new ArchiveClockWatch(),
     groupViews: new GroupViews(),

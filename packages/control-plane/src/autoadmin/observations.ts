@@ -15,6 +15,7 @@ import type { PlacementRules } from "../decide/placer.ts";
 import { clusterTimeOf, type ClusterTime } from "./cluster-time.ts";
 import { GroupViews, type GroupView } from "./group-views.ts";
 import type { LeaderLoads } from "./leader-loads.ts";
+import type { TransferAttempts } from "./transfer-attempts.ts";
 import type { ControlState } from "../state/control-state.ts";
 import type { NodeReport } from "@azimuth/cluster/control/node-report.ts";
 
@@ -81,6 +82,8 @@ export interface Observations {
   /** Replicas that a live node should have and does not report, with the time this was first seen. */
   readonly missingSince: ReadonlyMap<number, ReadonlyMap<number, number>>;
   readonly lastTransferByGroup: ReadonlyMap<number, number>;
+  /** The transfers that have not succeeded. Without it, there are none. */
+  readonly transfers?: TransferAttempts;
   readonly lastBalanceAt: number;
   /** When the cluster was last found busy (colocate-leaders.ts). */
   readonly lastBusyAt: number;
@@ -107,6 +110,8 @@ export interface ClusterView {
   isSilent(node: number): boolean;
   /** Whether a node is retired or has been silent for too long, so that its replicas count as lost. */
   isDead(node: number): boolean;
+  /** Whether a node has permission to stop, so that no step may rely on it. */
+  isStopping(node: number): boolean;
   /** Returns a node's health. One whose disk has stalled stops reporting, although it still responds to leaders. */
   rankOf(node: number): number;
   group(id: number): GroupView;
@@ -151,10 +156,11 @@ export function viewCluster(
     isLive: (node) => live.has(node),
     isSilent,
     isDead: (node) => isDeadByNode.get(node) ?? isDead(node),
+    isStopping: () => false,
     rankOf(node) {
       if (isSilent(node)) return healthRanks.stalled;
       const report = observations.reports.get(node)?.report;
-      return report?.lacksSpace === true ? healthRanks.verySlow : rankOf(report);
+      return report?.lacksSpace === true || report?.hasSlowDisk === true ? healthRanks.verySlow : rankOf(report);
     },
     group: (id) => groups.of(id),
   };

@@ -17,7 +17,7 @@ import {
   decideRegisterNode,
   decideSetNodeState,
 } from "./node.ts";
-import { decideNodeAction } from "./node-action.ts";
+import { decideCheckDrain, decideNodeAction } from "./node-action.ts";
 import {
   decideCreateTable,
   decideDeleteTable,
@@ -93,6 +93,8 @@ function decideByOperation(state: ControlState, command: ControlCommand, context
       return decideSetNodeState(state, command);
     case "NodeWish":
       return decideNodeAction(state, command, context);
+    case "CheckDrain":
+      return decideCheckDrain(state, command, context);
     case "ForgetNode":
       return decideForgetNode(state, command);
     case "StartReplacement":

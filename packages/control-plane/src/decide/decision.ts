@@ -6,6 +6,8 @@ import { regionalArn } from "@azimuth/model/arn.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { TableSizes } from "@azimuth/model/table-commands.ts";
 import type { ControlOutcome } from "@azimuth/cluster/control/commands.ts";
+import type { ClusterView } from "../autoadmin/observations.ts";
+import type { ControlState } from "../state/control-state.ts";
 import type { ControlEffect } from "../state/control-records.ts";
 import type { PlacementRules } from "./placer.ts";
 
@@ -16,6 +18,8 @@ export interface DecisionContext {
   readonly options: DecisionOptions;
   /** The region of the router that sent the command, for messages. */
   readonly region?: string | undefined;
+  /** Returns a state together with the nodes' latest reports, for `checkStep`. Absent if nothing is known. */
+  viewOf?(state: ControlState): ClusterView;
   /** Returns a table's sizes as last reported. Absent if nothing is known. */
   sizesOf?(table: TableDefinition): TableSizes;
   /** Returns a table's latest restorable time, in milliseconds since 1970. */

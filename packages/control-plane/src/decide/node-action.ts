@@ -3,27 +3,44 @@
 // must not empty both nodes of a zone.
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import type { NodeRecord } from "@azimuth/cluster/map/cluster-map.ts";
-import type { NodeActionCommand } from "@azimuth/cluster/control/commands.ts";
+import type { CheckDrainCommand, NodeActionCommand } from "@azimuth/cluster/control/commands.ts";
+import { obstaclesToDrain } from "../autoadmin/pending-operations.ts";
 import { putNode } from "../state/control-records.ts";
 import type { ControlState } from "../state/control-state.ts";
 import { refused, type ControlDecision, type DecisionContext } from "./decision.ts";
 
 export function decideNodeAction(
   state: ControlState,
-  { name, wish: action }: NodeActionCommand,
+  { name, wish: action, force }: NodeActionCommand,
   { options }: DecisionContext,
 ): ControlDecision {
   const node = state.nodeByName(name);
   if (node === undefined) return refused("NodeNotFound", `There is no node ${name}.`);
   if (action === "remove") return remove(state, node);
   if (action === "use") return node.state === "draining" ? become(node, "up") : unchanged(node);
-  if (node.state === "draining") return unchanged(node);
+  const isForced = force === true;
+  if (node.state === "draining") {
+    return isForced && node.isDrainForced !== true ? become(node, "draining", { isForced }) : unchanged(node);
+  }
   const blocker = findBlocker(state, node, options.replicas);
-  return blocker === undefined ? become(node, "draining") : refused("NodeNeeded", blocker);
+  return blocker === undefined ? become(node, "draining", { isForced }) : refused("NodeNeeded", blocker);
 }
 
-function become(node: NodeRecord, state: "up" | "draining"): ControlDecision {
-  const changed = { ...node, state };
+export function decideCheckDrain(
+  state: ControlState,
+  { name }: CheckDrainCommand,
+  context: DecisionContext,
+): ControlDecision {
+  const { outcome } = decideNodeAction(state, { operation: "NodeWish", name, wish: "drain" }, context);
+  const node = state.nodeByName(name);
+  if (node === undefined || outcome.refused !== undefined) return { effects: [], outcome };
+  if (context.viewOf === undefined) return refused("NodeNeeded", "The state of the nodes is not known yet.");
+  return { effects: [], outcome: { node, obstacles: obstaclesToDrain(context.viewOf(state), node) } };
+}
+
+function become(node: NodeRecord, state: "up" | "draining", { isForced = false } = {}): ControlDecision {
+  const { isDrainForced: _, ...kept } = node;
+  const changed = { ...kept, state, ...(isForced && { isDrainForced: true }) };
   return { effects: [putNode(changed)], outcome: { node: changed } };
 }
 

@@ -1,0 +1,186 @@
+// Decides whether a planned step is safe now: whether every request that would succeed without it still succeeds
+// (docs/internals/decisions/0042-safe-operations.md). It is pure, and every planned step of the cluster asks it.
+//
+// A step may not leave a group with worse quorums than it has (quorums.ts). One that causes an election also needs a
+// quorum that is fast enough to finish it. A node that has permission to stop counts as down.
+import { mergeObstacles, type Need, type Obstacle, type PartitionCause } from "@azimuth/cluster/control/obstacles.ts";
+import type { PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
+import { unreachable } from "@azimuth/foundation/assert.ts";
+import { nodeOfReplica, replicaIdOf } from "@azimuth/replication/host-api.ts";
+import type { ClusterView } from "../autoadmin/observations.ts";
+import { defectsOfNode, defectsOfReplica, type Defect, type Effect, type Situation } from "./defects.ts";
+import { containing, isUnusable, lacking, quorumsOf, works, worsening } from "./quorums.ts";
+
+/** `nodes` and `node` are node numbers. `add`, `remove` and `to` are replica ids, where 0 means none. */
+export type PlannedStep = Stop | Placement | VoterChange | Transfer;
+
+export interface Stop {
+  readonly kind: "stop";
+  readonly nodes: readonly number[];
+  /** If given, a node counts as working only if it has reported since this time on the leader's monotonic clock. */
+  readonly reportedSince?: number | undefined;
+}
+
+/** A new replica on a node, which is to replace `remove` once it has caught up. */
+export interface Placement {
+  readonly kind: "place";
+  readonly record: PartitionRecord;
+  readonly node: number;
+  readonly remove: number;
+  /** Whether the group lacks a working replica, so that a slow one is better than none. */
+  readonly isRepair: boolean;
+}
+
+/** The promotion of the learner `add` and the removal of the voter `remove`, which may be the leader. */
+export interface VoterChange {
+  readonly kind: "change-voters";
+  readonly record: PartitionRecord;
+  readonly add: number;
+  readonly remove: number;
+}
+
+export interface Transfer {
+  readonly kind: "transfer";
+  readonly record: PartitionRecord;
+  readonly to: number;
+}
+
+/** The effects with which a quorum still finishes an election. */
+const harmlessToElections: readonly Effect[] = ["full", "relayed", "mild"];
+
+/** Returns the obstacles to a step; none if it is safe. */
+export function checkStep(view: ClusterView, step: PlannedStep): readonly Obstacle[] {
+  switch (step.kind) {
+    case "stop":
+      return mergeObstacles(checkStop(view, step));
+    case "place":
+      return mergeObstacles(checkPlacement(view, step));
+    case "change-voters":
+      return mergeObstacles(checkVoterChange({ view }, step));
+    case "transfer":
+      return mergeObstacles(checkTransfer(view, step));
+    default:
+      return unreachable(step, "planned step");
+  }
+}
+
+function checkStop(view: ClusterView, { nodes, reportedSince }: Stop): readonly Obstacle[] {
+  const stopped = new Set(nodes.filter((node) => !isGone(view, node)));
+  const relaysForOthers = [...view.observations.reports.values()].some(({ report }) =>
+    report.links?.relayed?.some(({ via }) => stopped.has(via)),
+  );
+  return view.state.groups().flatMap((record) =>
+    possibleVoters(view, record)
+      .filter((voters) => relaysForOthers || voters.some((voter) => stopped.has(nodeOfReplica(voter))))
+      .flatMap((voters) => checkStopIn({ view, stopped, reportedSince }, record.partition, voters)),
+  );
+}
+
+/** Returns whether a node serves nobody. One whose disk has stalled stops reporting, but still confirms reads. */
+function isGone(view: ClusterView, node: number): boolean {
+  const hears = ([other, { report }]: [number, { report: { links?: { heard: readonly number[] } } }]): boolean =>
+    !view.isSilent(other) && report.links?.heard.includes(node) === true;
+  return view.isSilent(node) && ![...view.observations.reports].some(hears);
+}
+
+/** Returns the group's voters, and those that a replacement in progress may give it at any moment. */
+function possibleVoters(view: ClusterView, record: PartitionRecord): readonly (readonly number[])[] {
+  const { partition, voters, replacing } = record;
+  if (replacing === undefined) return [view.group(partition).leader?.voters ?? voters];
+  const { leader, byReplica } = view.group(partition);
+  const changed = votersAfter(voters, replacing);
+  if (leader?.joint === false && leader.voters.includes(replacing.add)) return [changed];
+  return replacing.add === 0 || byReplica.get(replacing.add)?.initialised === true ? [voters, changed] : [voters];
+}
+
+function checkStopIn(situation: Situation, group: number, voters: readonly number[]): readonly Obstacle[] {
+  const { view, stopped } = situation;
+  const { leader, byReplica } = view.group(group);
+  const isStopped = (replica: number): boolean => stopped?.has(nodeOfReplica(replica)) === true;
+  const serving = voters.find((voter) => isStopped(voter) && byReplica.get(voter)?.corrupted !== true);
+  const before = quorumsOf({ view }, group, voters);
+  const after = quorumsOf(situation, group, voters).filter(({ members }) => !members.some(isStopped));
+  if (serving === undefined) return obstaclesOf(view, group, "quorum", worsening(before, after, ["mild"]));
+  if (after.length === 0) return [ofPartition(view, group, "too-few-replicas", serving)];
+  const missing = obstaclesOf(view, group, "quorum", lacking(after, ["slow", ...harmlessToElections]));
+  if (missing.length > 0) {
+    // Replicas that are behind or unreported soon work again, and a leader proves that the group has a quorum.
+    const isLost = leader === undefined && !before.some(works) && missing.every(({ cause }) => cause !== "unreported");
+    return isLost ? [ofPartition(view, group, "no-quorum", serving)] : missing;
+  }
+  // Without a leader, nothing says which replicas are behind.
+  if (leader === undefined) return [ofPartition(view, group, "no-leader", serving)];
+  const worse = obstaclesOf(view, group, "quorum", worsening(before, after, ["mild"]));
+  if (worse.length > 0) return worse;
+  return isStopped(leader.replica)
+    ? obstaclesOf(view, group, "election", lacking(after, harmlessToElections))
+    : obstaclesOf(view, group, "quorum", lacking(containing(after, leader.replica), ["slow", ...harmlessToElections]));
+}
+
+function checkPlacement(view: ClusterView, { record, node, remove, isRepair }: Placement): readonly Obstacle[] {
+  const defects = defectsOfNode({ view }, node).filter(({ effect }) => effect !== "mild");
+  if (view.state.nodes.get(node)?.state === "draining") defects.push({ effect: "unusable", cause: "draining", node });
+  const unfit = defects.filter(({ effect }) => !isRepair || effect !== "slow");
+  if (unfit.length > 0 || isRepair) return obstaclesOf(view, record.partition, "replica", unfit);
+  // A copy that could not become a voter would only be a burden.
+  const add = replicaIdOf(0, node);
+  return checkVoterChange({ view, future: add }, { record, add, remove });
+}
+
+function checkVoterChange(situation: Situation, change: Omit<VoterChange, "kind">): readonly Obstacle[] {
+  const { view } = situation;
+  const { record, add, remove } = change;
+  const { partition } = record;
+  const { leader } = view.group(partition);
+  if (leader === undefined) return [ofPartition(view, partition, "no-leader", remove || add)];
+  const own = add === 0 ? [] : defectsOfReplica(situation, partition, add);
+  const unfit = own.filter((defect) => isUnusable(defect) || defect.effect === "full");
+  if (unfit.length > 0) return obstaclesOf(view, partition, "replica", unfit);
+  const before = quorumsOf(situation, partition, leader.voters);
+  const after = quorumsOf(situation, partition, votersAfter(leader.voters, change));
+  // A further voter takes no quorum away that the group could keep for long: it lacks a replica.
+  const worse = worsening(before, after, remove === 0 ? ["slow", "relayed", "mild"] : []);
+  if (worse.length > 0) return obstaclesOf(view, partition, "quorum", worse);
+  if (leader.replica === remove) return obstaclesOf(view, partition, "election", lacking(after, harmlessToElections));
+  const [ledBefore, ledAfter] = [containing(before, leader.replica), containing(after, leader.replica)];
+  return obstaclesOf(view, partition, "quorum", worsening(ledBefore, ledAfter, ["slow", ...harmlessToElections]));
+}
+
+function checkTransfer(view: ClusterView, { record: { partition }, to }: Transfer): readonly Obstacle[] {
+  const { leader } = view.group(partition);
+  if (leader === undefined) return [ofPartition(view, partition, "no-leader", to)];
+  if (view.observations.transfers?.isBackingOff(partition, view.now) === true) {
+    return [ofPartition(view, partition, "failed-transfer", leader.replica)];
+  }
+  const quorums = containing(quorumsOf({ view }, partition, leader.voters), to);
+  // The leader must also bring its successor up to date within an election timeout.
+  const [pair] = quorumsOf({ view }, partition, [leader.replica, to]);
+  const ofLink = pair?.defects.filter(({ peer, effect }) => peer !== undefined && effect !== "relayed") ?? [];
+  return obstaclesOf(view, partition, "election", [...lacking(quorums, harmlessToElections), ...ofLink]);
+}
+
+function votersAfter(
+  voters: readonly number[],
+  { add, remove }: { readonly add: number; readonly remove: number },
+): readonly number[] {
+  return [...voters.filter((voter) => voter !== remove && voter !== add), ...(add === 0 ? [] : [add])];
+}
+
+function obstaclesOf(view: ClusterView, group: number, need: Need, defects: readonly Defect[]): readonly Obstacle[] {
+  return defects.map(({ cause, node, peer }) => ({
+    cause,
+    node: nodeName(view, node),
+    ...(peer === undefined ? {} : { peer: nodeName(view, peer) }),
+    need,
+    partitions: [group],
+  }));
+}
+
+/** Returns an obstacle that is a state of the whole group. `replica` is the one that the step concerns. */
+export function ofPartition(view: ClusterView, group: number, cause: PartitionCause, replica: number): Obstacle {
+  return { cause, node: nodeName(view, nodeOfReplica(replica)), need: "quorum", partitions: [group] };
+}
+
+function nodeName({ state }: ClusterView, node: number): string {
+  return state.nodes.get(node)?.name ?? `node ${node}`;
+}

@@ -943,6 +943,28 @@ components:
                 type: object
                 required: [table, ms]
                 properties: { table: { type: string }, ms: { type: number } }
+        phases:
+          description: >-
+            The periods between the starts and ends of the steps. They count the users' requests in a drill with a
+            service, and otherwise the calls. The latency is that of the ones that succeeded.
+          type: array
+          items:
+            type: object
+            required: [began, ended, stepsBegun, stepsEnded, requests, failed, availabilityPercent, meanMs, medianMs, p99Ms,
+              hasTooFewRequests]
+            properties:
+              began: { type: number }
+              ended: { type: number }
+              stepsBegun: { $ref: "#/components/schemas/Strings" }
+              stepsEnded: { $ref: "#/components/schemas/Strings" }
+              requests: { type: integer }
+              failed: { type: integer }
+              availabilityPercent: { type: [number, "null"] }
+              meanMs: { type: [number, "null"] }
+              medianMs: { type: [number, "null"] }
+              p99Ms: { type: [number, "null"] }
+              hasTooFewRequests: { type: boolean, description: Whether it has fewer than 20 requests. }
+              isIncomplete: { const: true, description: Present if calls may not have been recorded. }
         resilience:
           description: The application's retries, timeouts and backlog.
           type: object
@@ -963,7 +985,8 @@ components:
               processes: { $ref: "#/components/schemas/Strings" }
               began: { type: number }
               ended: { type: number }
-              touched: { type: [integer, "null"], description: The number of requests that the fault affected. }
+              touched: { type: [integer, "null"], description: "The number of requests that were exposed to the fault, including those that succeeded." }
+              isMitigation: { const: true, description: Present for a shift. }
               outside:
                 description: Present if Azimuth did not inject the fault.
                 type: object

@@ -344,7 +344,7 @@ test("a drill runs from a document, and a reset stops a running one", async () =
   await api.post("/api/drills", { document });
   await api.post("/api/drills", { document }, 409);
   const { result, text } = await api.post("/api/drills/verdict");
-  assert.deepEqual([result, /affected 1 request[^]*Mine: passed/.test(text)], ["passed", true], text);
+  assert.deepEqual([result, /1 request was exposed[^]*Mine: passed/.test(text)], ["passed", true], text);
   assert.match(await api.get("/api/drills/report"), /Mine/);
 
   await api.post("/api/drills", { document: "name: Long\nsteady: 10min" });

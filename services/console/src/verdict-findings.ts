@@ -6,6 +6,7 @@ import { discardText } from "@azimuth/drills/measure/regions/show-write.ts";
 import { timesText } from "@azimuth/foundation/text/words.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
 import { groupFindings } from "@azimuth/drills/measure/findings/group-findings.ts";
+import { phaseSentences } from "@azimuth/drills/report/phases-wording.ts";
 import { discardsHeadline, recoveryLines } from "@azimuth/drills/report/regions/regions-wording.ts";
 import { outageLines, recoveryText } from "@azimuth/drills/report/report-wording.ts";
 import { summaryLines } from "@azimuth/drills/report/users/users-wording.ts";
@@ -18,6 +19,7 @@ export interface Finding {
 }
 
 const groupsShown = 3;
+const phasesShown = 5;
 
 /** Matches the assertion on failed calls, which the first sentence already covers. */
 const isAboutFailures = /calls fail after retries/;
@@ -50,6 +52,7 @@ export function findingsOf(verdict: DrillVerdict): readonly Finding[] {
       .slice(0, 1)
       .map((sentence) => finding("plain", sentence)),
     ...recoveryText(verdict).map((sentence) => finding(recoveryMs === null ? "bad" : "plain", sentence)),
+    ...phaseSentences(verdict, phasesShown).map((sentence) => finding("plain", sentence)),
     ...resilienceText(verdict.resilience).map((sentence) => finding("plain", sentence)),
     ...regionFindings(verdict),
     ...groups

@@ -149,7 +149,7 @@ test("an outside fault gets its errors and its recovery time, for which the dril
   );
   assert.match(
     text,
-    /node-2 was shut down \(not injected\): ended with a restart after 5 s; affected \d+ requests; 10 calls failed/,
+    /node-2 was shut down \(not injected\): ended with a restart after 5 s; \d+ requests were exposed to it; 10 calls failed/,
   );
 });
 

@@ -442,7 +442,7 @@ test("the figures of a report say what they count", async () => {
   const verdict = await runVirtual(drill(killZone), shop());
   const text = verdictText(verdict, { colour: false });
   assert.match(text, /^Lost +None of \d+ acknowledged requests, including the warm-up\.$/m);
-  assert.match(text, /: affected \d+ user requests and \d+ DynamoDB attempts, counting those that succeeded$/m);
+  assert.match(text, /: \d+ user requests and \d+ DynamoDB attempts were exposed to it$/m);
   for (const report of [text, reportHtml(verdict)]) assert.match(report, /A zone can recover later than the users/);
 });
 

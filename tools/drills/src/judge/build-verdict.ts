@@ -17,6 +17,7 @@ import type { DrillVerdict, InjectedFault } from "./drill-verdict.ts";
 import { blameMachine } from "./excuse-overload.ts";
 import { examineTraffic, unexamined, type Examination } from "./examine-traffic.ts";
 import { judgeWithInterference } from "./interference.ts";
+import { judgePhases } from "./judge-phases.ts";
 import { judgeUsers, type UsersJudgment } from "./judge-users.ts";
 import { measureCalls, type MeasuredCalls } from "./measure-calls.ts";
 import { withMeasures } from "./measure-history.ts";
@@ -63,6 +64,7 @@ function judgeHistory(history: History): DrillVerdict {
     times,
     faults,
     stats,
+    phases: judgePhases(run, measured, users?.requests),
     resilience,
     findings,
     warnings,
@@ -190,6 +192,7 @@ function describeFaults(
       touched: touched[at] ?? null,
       ...(exposed && { exposed }),
       ...command,
+      ...(each.spec.kind === "shift" && { isMitigation: true as const }),
       ...(outside && { outside }),
     };
   });

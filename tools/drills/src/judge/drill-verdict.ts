@@ -18,6 +18,7 @@ import type { AppliedTolerance } from "../measure/tolerances.ts";
 import type { UsersSummary } from "../measure/users/users-summary.ts";
 import type { DrillProblem } from "../rules/drill-problem.ts";
 import type { Drill } from "../spec/drill.ts";
+import type { DrillPhaseFigures } from "./judge-phases.ts";
 
 export interface InjectedFault {
   /** A description, for example "az-2 is killed for 10 s". */
@@ -26,12 +27,14 @@ export interface InjectedFault {
   /** Milliseconds since 1970. */
   readonly began: number;
   readonly ended: number;
-  /** The number of requests that the fault affected. With 0 it is untested; null if the drill was not checked. */
+  /** The number of requests exposed to the fault. With 0 it is untested; null if the drill was not checked. */
   readonly touched: number | null;
   /** Present in a checked drill with a service: the two counts of which `touched` is the larger. */
   readonly exposed?: { readonly userRequests: number; readonly attempts: number };
   /** Present for the command of a step. `touched` then counts all requests of its time, whatever it has done. */
   readonly isCommand?: true;
+  /** Present for a shift, which reports list apart from the faults. */
+  readonly isMitigation?: true;
   /** Present if Azimuth did not inject the fault. */
   readonly outside?: OutsideEffects;
 }
@@ -64,6 +67,8 @@ export interface DrillVerdict extends Judged, Partial<Measured> {
   /** Present if the drill has a service. */
   readonly users?: UsersSummary;
   readonly stats: CallStats;
+  /** The periods between the starts and ends of its steps. Absent in the reports of earlier versions. */
+  readonly phases?: readonly DrillPhaseFigures[];
   /** The application's retries, timeouts and backlog. */
   readonly resilience: Resilience;
   /** The capacity that was consumed during the drill. Absent if it is unknown, as after the restart of a router. */

@@ -11,16 +11,26 @@ import type { Latency } from "../measure/calls/call-stats.ts";
 import { groupFindings, type FindingGroup } from "../measure/findings/group-findings.ts";
 import { resilienceText, resilienceTitle } from "../measure/resilience/resilience.ts";
 import { findingGroupHtml } from "./finding-html.ts";
+import { phaseTable } from "./phases-wording.ts";
 import { chartsMax, evidenceHtml, problemListHtml, problemStyle } from "./problems/problem-html.ts";
 import { problemsHeadline } from "./problems/problem-text.ts";
 import { serviceTitleOf, showProblemsOf } from "./problems/shown-problem.ts";
 import { discardsLinks, regionsHtml, regionsStyle } from "./regions/regions-html.ts";
-import { headlineText, measureLines, outageLines, recoveryText, touchedText, trafficTitle } from "./report-wording.ts";
+import {
+  faultLists,
+  headlineText,
+  measureLines,
+  outageLines,
+  recoveryText,
+  touchedText,
+  trafficTitle,
+} from "./report-wording.ts";
 import { serviceOutputHtml, usersHtml, usersStyle, usersSummaryLines } from "./users/users-html.ts";
 import { callsOnlyText } from "./users/users-wording.ts";
 
 /** The number of groups of findings, and of warnings, that are shown. */
 const groupsMax = 20;
+const phasesMax = 100;
 const outcomes = { passed: "Passed", failed: "Failed", none: "No verdict" } as const;
 const tones = { passed: "good", held: "good", failed: "bad", violated: "bad", untested: "open" } as const;
 const warningsNote = "<p>These look suspicious, but the traffic does not prove any damage.</p>";
@@ -65,11 +75,13 @@ export function detailsHtml(verdict: DrillVerdict): string {
   return `${usersHtml(verdict)}
 ${findingsPart("<h2>Findings</h2>", "finding", findings)}
 ${regions === undefined ? "" : `${regionsHtml(regions)}\n`}${trafficPart(verdict)}
-${resiliencePart(verdict)}${measuresPart(verdict)}
+${phasesPart(verdict)}${resiliencePart(verdict)}${measuresPart(verdict)}
 ${findingsPart(`<h2>Warnings</h2>\n${warningsNote}`, "warning", warnings)}
 ${resultsPart("Assertions", assertionLines(verdict))}
 ${resultsPart("Database guarantees", guaranteeLines(verdict, true))}
-${resultsPart("Faults", faultLines(verdict))}
+${faultLists(verdict)
+  .map(([title, faults]) => resultsPart(title, faultLines({ ...verdict, faults })))
+  .join("")}
 ${applicationPart(verdict)}${serviceOutputHtml(verdict)}
 ${notes.length === 0 ? "" : `<h2 id="notes">Notes</h2>\n${listHtml(notes)}`}`;
 }
@@ -136,6 +148,20 @@ ${verdict.users?.requests ? "" : timelineHtml(verdict)}
 <table><thead><tr>${columns.join("")}</tr></thead>
 <tbody>${(["before", "during", "after"] as const).map((time) => latencyRow(time, stats[time])).join("")}</tbody></table>
 ${listHtml(outageLines(verdict))}`;
+}
+
+function phasesPart(verdict: DrillVerdict): string {
+  const { columns, rows, notes } = phaseTable(verdict, phasesMax);
+  if (rows.length === 0) return "";
+  const head = ["begins with", ...columns].map((name) => `<th scope="col">${name}</th>`).join("");
+  const body = rows.map(
+    ({ start, cells }) =>
+      `<tr><th scope="row">${escaped(start)}</th>${cells.map((cell) => `<td>${cell}</td>`).join("")}</tr>`,
+  );
+  return `<h2>Phases</h2>
+<div class="wide" role="region" aria-label="Phases" tabindex="0"><table><thead><tr>${head}</tr></thead>
+<tbody>${body.join("\n")}</tbody></table></div>
+${listHtml(notes)}\n`;
 }
 
 function resiliencePart({ resilience }: DrillVerdict): string {

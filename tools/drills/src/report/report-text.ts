@@ -10,11 +10,12 @@ import type { Latency } from "../measure/calls/call-stats.ts";
 import type { Finding } from "../measure/findings/finding.ts";
 import { groupFindings } from "../measure/findings/group-findings.ts";
 import { resilienceText, resilienceTitle } from "../measure/resilience/resilience.ts";
+import { phaseTable } from "./phases-wording.ts";
 import { problemLines, problemsHeadline } from "./problems/problem-text.ts";
 import { regionsSections } from "./regions/regions-text.ts";
-import { measureLines, outageLines, recoveryText, touchedText, trafficTitle } from "./report-wording.ts";
+import { faultLists, measureLines, outageLines, recoveryText, touchedText, trafficTitle } from "./report-wording.ts";
 import { solutionOf } from "./solutions.ts";
-import { usersSections, usersSummaryText } from "./users/users-text.ts";
+import { aligned, usersSections, usersSummaryText } from "./users/users-text.ts";
 import { callsOnlyText } from "./users/users-wording.ts";
 
 export interface TextOptions {
@@ -22,6 +23,7 @@ export interface TextOptions {
 }
 
 const groupsShown = 10;
+const phasesShown = 10;
 const outputLines = 15;
 
 export function verdictText(verdict: DrillVerdict, { colour }: TextOptions): string {
@@ -31,7 +33,7 @@ export function verdictText(verdict: DrillVerdict, { colour }: TextOptions): str
     failed: paint("FAILED  ", "red"),
     untested: paint("untested", "yellow"),
   };
-  const { stats, faults, findings, warnings, guarantees, assertions, notes, application } = verdict;
+  const { stats, findings, warnings, guarantees, assertions, notes, application } = verdict;
   const { outcome, why, drill, seed, problems = [] } = verdict;
   const section = (title: string, lines: readonly string[]): readonly string[] =>
     lines.length === 0 ? [] : [`\n${paint(title, "bold")}`, ...lines.map((line) => `  ${line}`)];
@@ -64,11 +66,14 @@ export function verdictText(verdict: DrillVerdict, { colour }: TextOptions): str
     ...(summary.length === 0 ? [] : ["", ...summary]),
     ...usersSections(verdict).flatMap(([title, own]) => section(title, own)),
     ...section(trafficTitle(verdict), stats.calls === 0 ? [] : trafficLines(verdict)),
+    ...section("Phases", phaseLines(verdict)),
     ...section(resilienceTitle, resilienceText(verdict.resilience).map(visible)),
     ...section("Last output of the application", output === "" ? [] : output.split("\n").map(visibleLines)),
-    ...section(
-      "Faults",
-      faults.map((each) => `${each.touched === 0 ? `${marks.untested} ` : ""}${each.fault}: ${touchedText(each)}`),
+    ...faultLists(verdict).flatMap(([title, faults]) =>
+      section(
+        title,
+        faults.map((each) => `${each.touched === 0 ? `${marks.untested} ` : ""}${each.fault}: ${touchedText(each)}`),
+      ),
     ),
     ...regionsSections(verdict.regions).flatMap(([title, own]) => section(title, own)),
     ...section("Findings", findingLines(findings, "red")),
@@ -125,6 +130,16 @@ function trafficLines(verdict: DrillVerdict): readonly string[] {
     table("before", before),
     table("during", during),
     table("after", after),
+  ];
+}
+
+function phaseLines(verdict: DrillVerdict): readonly string[] {
+  const { columns, rows, notes } = phaseTable(verdict, phasesShown);
+  if (rows.length === 0) return [];
+  const starts = ["begins with", ...rows.map(({ start }) => visible(start))];
+  return [
+    ...aligned([columns, ...rows.map(({ cells }) => cells)]).map((line, at) => `${line}  ${starts[at]}`),
+    ...notes,
   ];
 }
 

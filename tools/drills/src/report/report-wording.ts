@@ -49,6 +49,14 @@ export function trafficTitle({ users }: DrillVerdict): string {
   return users === undefined ? "Application traffic" : "DynamoDB calls";
 }
 
+/** Returns the titles and the members of the two lists of what was injected. */
+export function faultLists({ faults }: DrillVerdict): readonly (readonly [string, readonly InjectedFault[]])[] {
+  return [
+    ["Faults", faults.filter(({ isMitigation }) => !isMitigation)],
+    ["Mitigations", faults.filter(({ isMitigation }) => isMitigation)],
+  ];
+}
+
 export function touchedText({ touched, exposed, isCommand, outside, began, ended }: InjectedFault): string {
   if (touched === null) return "not checked";
   if (outside?.cause === "endpoint" && outside.failed === 0 && outside.outageMs > 0) {
@@ -67,12 +75,13 @@ export function touchedText({ touched, exposed, isCommand, outside, began, ended
     .map(([count, noun]) => `${count} ${noun}${count === 1 ? "" : "s"}`)
     .join(" and ");
   if (isCommand) return `lasted for ${requests}; Azimuth cannot see whether it had an effect`;
-  const affected = `affected ${requests}`;
-  if (outside === undefined) return exposed === undefined ? affected : `${affected}, counting those that succeeded`;
+  const isOne = counts.reduce((sum, [count]) => sum + count, 0) === 1;
+  const exposure = `${requests} ${isOne ? "was" : "were"} exposed to it`;
+  if (outside === undefined) return exposure;
   const { failed, retried, outageMs, recoveryMs } = outside;
   return [
     `${endText(outside)} after ${durationText(ended - began)}`,
-    affected,
+    exposure,
     `${failed} ${failed === 1 ? "call" : "calls"} failed, ${retried} retried`,
     outageMs === 0 ? "no outage" : `outage of ${durationText(outageMs)}`,
     ...(recoveryMs === null ? [] : [`recovered ${durationText(recoveryMs)} after its end`]),

@@ -51,6 +51,8 @@ export const reportStyle = `
   .facts dt { color: var(--quiet); }
   table { border-collapse: collapse; margin: 1rem 0; font-variant-numeric: tabular-nums; }
   th, td { text-align: left; padding: .3rem 1.25rem .3rem 0; border-bottom: 1px solid var(--line); }
+  .wide { overflow-x: auto; }
+  .wide td { white-space: nowrap; }
   th:last-child, td:last-child { padding-right: 0; }
   details { margin: .5rem 0 0; }
   summary { cursor: pointer; padding: .15rem 0; }

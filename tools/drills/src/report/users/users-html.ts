@@ -133,7 +133,5 @@ function tableHtml(label: string, columns: readonly string[], rows: readonly (re
 
 export const usersStyle = `
   .results li { grid-template-columns: 7rem minmax(0, 1fr); }
-  .wide { overflow-x: auto; }
-  .wide td { white-space: nowrap; }
   .card h3 .small { margin-left: .5em; }
 `;

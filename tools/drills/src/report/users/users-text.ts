@@ -82,7 +82,7 @@ function findingLines(finding: RouteFinding): readonly string[] {
 }
 
 /** Aligns the first column to the left, and the others to the right. */
-function aligned(rows: readonly (readonly string[])[]): readonly string[] {
+export function aligned(rows: readonly (readonly string[])[]): readonly string[] {
   const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)));
   return rows.map((row) =>
     row

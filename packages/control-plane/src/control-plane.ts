@@ -38,7 +38,7 @@ import type {
 } from "@azimuth/cluster/control/commands.ts";
 import { earliestTime } from "./autoadmin/cluster-time.ts";
 import { pendingOperations } from "./autoadmin/pending-operations.ts";
-import type { PendingOperation } from "@azimuth/cluster/control/obstacles.ts";
+import type { PendingOperation } from "@azimuth/cluster/control/blockers.ts";
 import { ClockJumpWatch } from "./clock-jump-watch.ts";
 import { ControlMachine } from "./state/control-machine.ts";
 import { encodeEffects, eventsIn, type ControlEffect } from "./state/control-records.ts";

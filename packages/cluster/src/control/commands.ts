@@ -3,7 +3,7 @@
 // are plain data for MessagePack.
 //
 // The body of a request with the method "control" is a ControlRequest, and that of its response a ControlOutcome.
-import type { Obstacle } from "./obstacles.ts";
+import type { Blocker } from "./blockers.ts";
 import type { LeaseRequest, Grants } from "@azimuth/capacity/lease.ts";
 import type { FastClock } from "@azimuth/model/archives/archive-time.ts";
 import type { GlobalTableEventCommand, JoinGlobalTableCommand } from "@azimuth/model/replicas/replica-commands.ts";
@@ -276,7 +276,7 @@ export type ControlRequest = ControlCommand | DrawCapacityCommand;
 export interface ControlOutcome extends TableCommandOutcome {
   readonly node?: NodeRecord;
   /** For a check: why the step is not safe now. It is empty if the step is safe. */
-  readonly obstacles?: readonly Obstacle[];
+  readonly blockers?: readonly Blocker[];
   /** For StartSplit: the number of the new partition, and its first token. */
   readonly child?: number;
   readonly at?: string;

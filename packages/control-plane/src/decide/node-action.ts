@@ -4,7 +4,7 @@
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import type { NodeRecord } from "@azimuth/cluster/map/cluster-map.ts";
 import type { CheckDrainCommand, NodeActionCommand } from "@azimuth/cluster/control/commands.ts";
-import { obstaclesToDrain } from "../autoadmin/pending-operations.ts";
+import { blockersToDrain } from "../autoadmin/pending-operations.ts";
 import { putNode } from "../state/control-records.ts";
 import type { ControlState } from "../state/control-state.ts";
 import { refused, type ControlDecision, type DecisionContext } from "./decision.ts";
@@ -35,7 +35,7 @@ export function decideCheckDrain(
   const node = state.nodeByName(name);
   if (node === undefined || outcome.refused !== undefined) return { effects: [], outcome };
   if (context.viewOf === undefined) return refused("NodeNeeded", "The state of the nodes is not known yet.");
-  return { effects: [], outcome: { node, obstacles: obstaclesToDrain(context.viewOf(state), node) } };
+  return { effects: [], outcome: { node, blockers: blockersToDrain(context.viewOf(state), node) } };
 }
 
 function become(node: NodeRecord, state: "up" | "draining", { isForced = false } = {}): ControlDecision {

@@ -3,7 +3,7 @@
 //
 // A step may not leave a group with worse quorums than it has (quorums.ts). One that causes an election also needs a
 // quorum that is fast enough to finish it. A node that has permission to stop counts as down.
-import { mergeObstacles, type Need, type Obstacle, type PartitionCause } from "@azimuth/cluster/control/obstacles.ts";
+import { mergeBlockers, type Need, type Blocker, type PartitionCause } from "@azimuth/cluster/control/blockers.ts";
 import type { PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
 import { unreachable } from "@azimuth/foundation/assert.ts";
 import { nodeOfReplica, replicaIdOf } from "@azimuth/replication/host-api.ts";
@@ -48,23 +48,23 @@ export interface Transfer {
 /** The effects with which a quorum still finishes an election. */
 const harmlessToElections: readonly Effect[] = ["full", "relayed", "mild"];
 
-/** Returns the obstacles to a step; none if it is safe. */
-export function checkStep(view: ClusterView, step: PlannedStep): readonly Obstacle[] {
+/** Returns the blockers to a step; none if it is safe. */
+export function checkStep(view: ClusterView, step: PlannedStep): readonly Blocker[] {
   switch (step.kind) {
     case "stop":
-      return mergeObstacles(checkStop(view, step));
+      return mergeBlockers(checkStop(view, step));
     case "place":
-      return mergeObstacles(checkPlacement(view, step));
+      return mergeBlockers(checkPlacement(view, step));
     case "change-voters":
-      return mergeObstacles(checkVoterChange({ view }, step));
+      return mergeBlockers(checkVoterChange({ view }, step));
     case "transfer":
-      return mergeObstacles(checkTransfer(view, step));
+      return mergeBlockers(checkTransfer(view, step));
     default:
       return unreachable(step, "planned step");
   }
 }
 
-function checkStop(view: ClusterView, { nodes, reportedSince }: Stop): readonly Obstacle[] {
+function checkStop(view: ClusterView, { nodes, reportedSince }: Stop): readonly Blocker[] {
   const stopped = new Set(nodes.filter((node) => !isGone(view, node)));
   const relaysForOthers = [...view.observations.reports.values()].some(({ report }) =>
     report.links?.relayed?.some(({ via }) => stopped.has(via)),
@@ -93,16 +93,16 @@ function possibleVoters(view: ClusterView, record: PartitionRecord): readonly (r
   return replacing.add === 0 || byReplica.get(replacing.add)?.initialised === true ? [voters, changed] : [voters];
 }
 
-function checkStopIn(situation: Situation, group: number, voters: readonly number[]): readonly Obstacle[] {
+function checkStopIn(situation: Situation, group: number, voters: readonly number[]): readonly Blocker[] {
   const { view, stopped } = situation;
   const { leader, byReplica } = view.group(group);
   const isStopped = (replica: number): boolean => stopped?.has(nodeOfReplica(replica)) === true;
   const serving = voters.find((voter) => isStopped(voter) && byReplica.get(voter)?.corrupted !== true);
   const before = quorumsOf({ view }, group, voters);
   const after = quorumsOf(situation, group, voters).filter(({ members }) => !members.some(isStopped));
-  if (serving === undefined) return obstaclesOf(view, group, "quorum", worsening(before, after, ["mild"]));
+  if (serving === undefined) return blockersOf(view, group, "quorum", worsening(before, after, ["mild"]));
   if (after.length === 0) return [ofPartition(view, group, "too-few-replicas", serving)];
-  const missing = obstaclesOf(view, group, "quorum", lacking(after, ["slow", ...harmlessToElections]));
+  const missing = blockersOf(view, group, "quorum", lacking(after, ["slow", ...harmlessToElections]));
   if (missing.length > 0) {
     // Replicas that are behind or unreported soon work again, and a leader proves that the group has a quorum.
     const isLost = leader === undefined && !before.some(works) && missing.every(({ cause }) => cause !== "unreported");
@@ -110,24 +110,24 @@ function checkStopIn(situation: Situation, group: number, voters: readonly numbe
   }
   // Without a leader, nothing says which replicas are behind.
   if (leader === undefined) return [ofPartition(view, group, "no-leader", serving)];
-  const worse = obstaclesOf(view, group, "quorum", worsening(before, after, ["mild"]));
+  const worse = blockersOf(view, group, "quorum", worsening(before, after, ["mild"]));
   if (worse.length > 0) return worse;
   return isStopped(leader.replica)
-    ? obstaclesOf(view, group, "election", lacking(after, harmlessToElections))
-    : obstaclesOf(view, group, "quorum", lacking(containing(after, leader.replica), ["slow", ...harmlessToElections]));
+    ? blockersOf(view, group, "election", lacking(after, harmlessToElections))
+    : blockersOf(view, group, "quorum", lacking(containing(after, leader.replica), ["slow", ...harmlessToElections]));
 }
 
-function checkPlacement(view: ClusterView, { record, node, remove, isRepair }: Placement): readonly Obstacle[] {
+function checkPlacement(view: ClusterView, { record, node, remove, isRepair }: Placement): readonly Blocker[] {
   const defects = defectsOfNode({ view }, node).filter(({ effect }) => effect !== "mild");
   if (view.state.nodes.get(node)?.state === "draining") defects.push({ effect: "unusable", cause: "draining", node });
   const unfit = defects.filter(({ effect }) => !isRepair || effect !== "slow");
-  if (unfit.length > 0 || isRepair) return obstaclesOf(view, record.partition, "replica", unfit);
+  if (unfit.length > 0 || isRepair) return blockersOf(view, record.partition, "replica", unfit);
   // A copy that could not become a voter would only be a burden.
   const add = replicaIdOf(0, node);
   return checkVoterChange({ view, future: add }, { record, add, remove });
 }
 
-function checkVoterChange(situation: Situation, change: Omit<VoterChange, "kind">): readonly Obstacle[] {
+function checkVoterChange(situation: Situation, change: Omit<VoterChange, "kind">): readonly Blocker[] {
   const { view } = situation;
   const { record, add, remove } = change;
   const { partition } = record;
@@ -135,18 +135,18 @@ function checkVoterChange(situation: Situation, change: Omit<VoterChange, "kind"
   if (leader === undefined) return [ofPartition(view, partition, "no-leader", remove || add)];
   const own = add === 0 ? [] : defectsOfReplica(situation, partition, add);
   const unfit = own.filter((defect) => isUnusable(defect) || defect.effect === "full");
-  if (unfit.length > 0) return obstaclesOf(view, partition, "replica", unfit);
+  if (unfit.length > 0) return blockersOf(view, partition, "replica", unfit);
   const before = quorumsOf(situation, partition, leader.voters);
   const after = quorumsOf(situation, partition, votersAfter(leader.voters, change));
   // A further voter takes no quorum away that the group could keep for long: it lacks a replica.
   const worse = worsening(before, after, remove === 0 ? ["slow", "relayed", "mild"] : []);
-  if (worse.length > 0) return obstaclesOf(view, partition, "quorum", worse);
-  if (leader.replica === remove) return obstaclesOf(view, partition, "election", lacking(after, harmlessToElections));
+  if (worse.length > 0) return blockersOf(view, partition, "quorum", worse);
+  if (leader.replica === remove) return blockersOf(view, partition, "election", lacking(after, harmlessToElections));
   const [ledBefore, ledAfter] = [containing(before, leader.replica), containing(after, leader.replica)];
-  return obstaclesOf(view, partition, "quorum", worsening(ledBefore, ledAfter, ["slow", ...harmlessToElections]));
+  return blockersOf(view, partition, "quorum", worsening(ledBefore, ledAfter, ["slow", ...harmlessToElections]));
 }
 
-function checkTransfer(view: ClusterView, { record: { partition }, to }: Transfer): readonly Obstacle[] {
+function checkTransfer(view: ClusterView, { record: { partition }, to }: Transfer): readonly Blocker[] {
   const { leader } = view.group(partition);
   if (leader === undefined) return [ofPartition(view, partition, "no-leader", to)];
   if (view.observations.transfers?.isBackingOff(partition, view.now) === true) {
@@ -156,7 +156,7 @@ function checkTransfer(view: ClusterView, { record: { partition }, to }: Transfe
   // The leader must also bring its successor up to date within an election timeout.
   const [pair] = quorumsOf({ view }, partition, [leader.replica, to]);
   const ofLink = pair?.defects.filter(({ peer, effect }) => peer !== undefined && effect !== "relayed") ?? [];
-  return obstaclesOf(view, partition, "election", [...lacking(quorums, harmlessToElections), ...ofLink]);
+  return blockersOf(view, partition, "election", [...lacking(quorums, harmlessToElections), ...ofLink]);
 }
 
 function votersAfter(
@@ -166,7 +166,7 @@ function votersAfter(
   return [...voters.filter((voter) => voter !== remove && voter !== add), ...(add === 0 ? [] : [add])];
 }
 
-function obstaclesOf(view: ClusterView, group: number, need: Need, defects: readonly Defect[]): readonly Obstacle[] {
+function blockersOf(view: ClusterView, group: number, need: Need, defects: readonly Defect[]): readonly Blocker[] {
   return defects.map(({ cause, node, peer }) => ({
     cause,
     node: nodeName(view, node),
@@ -176,8 +176,8 @@ function obstaclesOf(view: ClusterView, group: number, need: Need, defects: read
   }));
 }
 
-/** Returns an obstacle that is a state of the whole group. `replica` is the one that the step concerns. */
-export function ofPartition(view: ClusterView, group: number, cause: PartitionCause, replica: number): Obstacle {
+/** Returns a blocker that is a state of the whole group. `replica` is the one that the step concerns. */
+export function ofPartition(view: ClusterView, group: number, cause: PartitionCause, replica: number): Blocker {
   return { cause, node: nodeName(view, nodeOfReplica(replica)), need: "quorum", partitions: [group] };
 }
 

@@ -1,6 +1,6 @@
 // Finds what is wrong with a node, with a replica and with the link between two nodes, from the nodes' reports.
 // quorums.ts combines these defects. What a node of an earlier version does not report counts as healthy.
-import type { NodeCause } from "@azimuth/cluster/control/obstacles.ts";
+import type { NodeCause } from "@azimuth/cluster/control/blockers.ts";
 import type { GroupReport } from "@azimuth/cluster/control/node-report.ts";
 import { healthRanks, rankOf } from "@azimuth/replication/health/health-rank.ts";
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";

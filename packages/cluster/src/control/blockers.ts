@@ -1,5 +1,5 @@
 // The control plane's answer to whether a planned step is safe now (packages/control-plane/src/safety), and its
-// wording. A step is safe if it has no obstacle. The types are part of the wire format and of a node's status.
+// wording. A step is safe if it has no blocker. The types are part of the wire format and of a node's status.
 import { countText, listText, shortListText } from "@azimuth/foundation/text/words.ts";
 import { controlGroup } from "../map/cluster-map.ts";
 
@@ -19,7 +19,7 @@ export type NodeCause =
   | "slow-link"
   | "relayed-link";
 
-/** What is wrong with a partition. The obstacle's node is the one that the step concerns. */
+/** What is wrong with a partition. The blocker's node is the one that the step concerns. */
 export type PartitionCause =
   | "no-leader"
   /** The partition has no quorum even without the step. */
@@ -32,7 +32,7 @@ export type PartitionCause =
 /** What the step needs the node for. */
 export type Need = "quorum" | "election" | "replica";
 
-export interface Obstacle {
+export interface Blocker {
   readonly cause: NodeCause | PartitionCause;
   readonly node: string;
   /** The other end of a link. */
@@ -42,22 +42,22 @@ export interface Obstacle {
   readonly partitions: readonly number[];
 }
 
-/** A drain that has replicas left, or a rebalancing that is due. Without obstacles it is making progress. */
+/** A drain that has replicas left, or a rebalancing that is due. Without blockers it is making progress. */
 export interface PendingOperation {
   readonly operation: "drain" | "rebalance";
   /** The node that is drained, or that is to receive replicas. */
   readonly node: string;
-  readonly obstacles: readonly Obstacle[];
+  readonly blockers: readonly Blocker[];
 }
 
 const partitionsNamedMax = 6;
 
-/** Returns two sentences for each obstacle: why the step is unsafe, and what would make it safe. */
-export function describeObstacles(obstacles: readonly Obstacle[]): readonly string[] {
-  return obstacles.map(describeObstacle);
+/** Returns two sentences for each blocker: why the step is unsafe, and what would make it safe. */
+export function describeBlockers(blockers: readonly Blocker[]): readonly string[] {
+  return blockers.map(describeBlocker);
 }
 
-function describeObstacle({ cause, node, peer, need, partitions }: Obstacle): string {
+function describeBlocker({ cause, node, peer, need, partitions }: Blocker): string {
   const groups = partitionsText(partitions);
   const consequence = {
     quorum: `it is needed for the quorum of ${groups}`,
@@ -115,11 +115,11 @@ function partitionsText(groups: readonly number[]): string {
   return numbers.length === 0 ? "the control plane" : `the control plane and ${listed}`;
 }
 
-/** Joins the obstacles that differ only in their partitions. */
-export function mergeObstacles(obstacles: readonly Obstacle[]): readonly Obstacle[] {
-  const alike = Map.groupBy(obstacles, ({ cause, node, peer, need }) => JSON.stringify([cause, node, peer, need]));
+/** Joins the blockers that differ only in their partitions. */
+export function mergeBlockers(blockers: readonly Blocker[]): readonly Blocker[] {
+  const alike = Map.groupBy(blockers, ({ cause, node, peer, need }) => JSON.stringify([cause, node, peer, need]));
   return [...alike.values()].map((each) => ({
-    ...(each[0] as Obstacle),
+    ...(each[0] as Blocker),
     partitions: [...new Set(each.flatMap(({ partitions }) => partitions))].sort((left, right) => left - right),
   }));
 }

@@ -738,8 +738,9 @@ components:
       required: [kind]
       properties:
         kind:
-          enum: [kill, pause, stop, restart, cut, delay, loss, shift, slow-disk, full-disk, failed-sync, wipe, corrupt,
-            clock-jump, clock-drift, responses, endpoint, stale-reads, index-lag, pause-replication, replication-lag]
+          enum: [kill, pause, stop, restart, cut, delay, loss, shift, pause-masking, slow-disk, full-disk, failed-sync,
+            wipe, corrupt, clock-jump, clock-drift, responses, endpoint, stale-reads, index-lag, pause-replication,
+            replication-lag]
         target: { type: string, description: 'A process, a zone, or "leader of TABLE".' }
         forMs: { type: number, description: The time after which the fault ends by itself. }
         from: { type: string, description: The other side of a network fault. }

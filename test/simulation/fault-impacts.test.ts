@@ -102,6 +102,16 @@ const checks: Record<keyof typeof faultCatalog, Check | Record<string, string>> 
     assert.deepEqual((await call(cluster, "GetItem", { Key, ConsistentRead: true }))["Item"], Key);
   },
   shift: { "test/simulation/zonal-traffic.test.ts": "without masking a slow zone keeps its traffic" },
+  async "pause-masking"(cluster) {
+    const leader = cluster.leader()!;
+    const { end } = cluster.inject({ kind: "pause-masking" });
+    cluster.inject({ kind: "delay", target: leader, ms: 100 });
+    await cluster.load(8000);
+    assert.deepEqual([cluster.degraded(), cluster.leader()], [[`${leader} slow-network`], leader]);
+    end();
+    await cluster.load(3000);
+    assert.equal(cluster.ledBy(leader), 0);
+  },
   stop: { "test/cluster/gray-failures.test.ts": "a leader hands over before a stop or a restart" },
   restart: { "test/cluster/gray-failures.test.ts": "a leader hands over before a stop or a restart" },
   corrupt: {

@@ -229,18 +229,28 @@ export const faultCatalog = {
     identify: (fault) => [otherSide(fault)],
   }),
   shift: defineFault({
-    ...inRouters,
+    ...inNodesAndRouters,
     title: "Zonal shift",
     category: "Network",
     description:
-      "Shifts traffic away from the target's routers. While a service runs in the zones, it applies to " +
-      "the service's instances instead.",
+      "Shifts traffic away from the target's routers, and leaders and reads away from its nodes. While a service " +
+      "runs in the zones, it applies to the service's instances instead.",
     impact:
-      "The load balancer of Compose or of a simulation uses the other routers, and no request fails. If no " +
-      "other router is healthy, the traffic stays.",
+      "No request fails. The load balancer of Compose or of a simulation uses the other routers if one is healthy, " +
+      "and each leader moves as soon as that is safe.",
     parameters: { target },
     example: { target: "az-1" },
     describe: (fault) => `traffic is shifted away from ${fault.target}`,
+  }),
+  "pause-masking": defineFault({
+    ...inNodesAndRouters,
+    title: "Paused masking",
+    category: "Network",
+    description: "Switches off the masking of gray failures, as the start option --no-mask-gray-failures does.",
+    impact: "A slow node or zone keeps its leaders and its traffic until it is shifted. Alerts still fire.",
+    parameters: { target: optionalTarget },
+    example: {},
+    describe: (fault) => `gray failures are not masked${fault.target === undefined ? "" : ` by ${fault.target}`}`,
   }),
   "slow-disk": defineFault({
     ...inNodes,

@@ -67,7 +67,7 @@ export interface HostContext {
   readonly listener?: ReplicaListener | undefined;
   /** Absent if gray failures are not detected. */
   readonly health?: HealthMonitor | undefined;
-  readonly masksGrayFailures?: boolean;
+  readonly isMasking?: (() => boolean) | undefined;
   send(node: number, message: WireMessage): void;
   /** Queues the group for the next turn, after something happened to it. */
   touch(group: Group): void;

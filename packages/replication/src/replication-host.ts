@@ -88,8 +88,8 @@ export interface ReplicationHostOptions {
   readonly listener?: ReplicaListener | undefined;
   /** Absent if gray failures are not detected. */
   readonly health?: HealthListener | undefined;
-  /** Whether the host reacts to what it detects: leaders leave it while it is degraded, and reads avoid slow links. */
-  readonly masksGrayFailures?: boolean | undefined;
+  /** Returns whether the host now reacts by itself: leaders leave it while it is degraded, and reads avoid slow links. */
+  readonly isMasking?: (() => boolean) | undefined;
 }
 
 export interface HostStats extends HostCounters {
@@ -164,7 +164,7 @@ class Host implements NodeReplicationHost {
   #stopped = false;
 
   constructor(options: ReplicationHostOptions) {
-    const { node, clock, random, log, engine, logStore, send, masksGrayFailures = false } = options;
+    const { node, clock, random, log, engine, logStore, send, isMasking } = options;
     const limits = { ...defaultReplicationLimits, ...options.limits };
     const health =
       options.health &&
@@ -185,7 +185,7 @@ class Host implements NodeReplicationHost {
       send,
       limits,
       health,
-      masksGrayFailures,
+      isMasking,
       awake: new AwakeTime(clock, limits.tickMs + pauseMsMax),
       declaredBytesOf: options.declaredBytesOf,
       snapshotBytesOf: (group) => (options.bytesOf?.(group) ?? 0) + (options.declaredBytesOf?.(group) ?? 0),
@@ -226,9 +226,7 @@ class Host implements NodeReplicationHost {
     const pinnedIndex = (group: Group): number => sender.pinnedIndex(group);
     this.#compaction = new Compaction(context, { appends, applies, flusher }, pinnedIndex);
     this.#turn = new Turn(context, { active: this.#active, appends, applies, heartbeats, sender, receiver });
-    if (health !== undefined && masksGrayFailures) {
-      this.#eviction = new LeaderEviction(context, health, (group, to) => this.#requestTransfer(group, to));
-    }
+    this.#eviction = health && new LeaderEviction(context, health, (group, to) => this.#requestTransfer(group, to));
     this.#healthListener = options.health;
   }
 
@@ -295,7 +293,9 @@ class Host implements NodeReplicationHost {
 
   transferLeadership(id: number, to: ReplicaId): void {
     const group = this.#open(id);
-    if (group !== undefined && !this.#hasHealthierSuccessor(group, to)) this.#requestTransfer(group, to);
+    if (group === undefined || this.#hasHealthierSuccessor(group, to)) return;
+    this.#requestTransfer(group, to);
+    this.#eviction?.noteRequest(group, to);
   }
 
   status(id: number): GroupStatus | undefined {

@@ -196,8 +196,7 @@ export class Turn {
     const id = ++this.#lastRead;
     group.reads.begin(id);
     // A follower behind a lossy link often responds first, and then loses the next round.
-    if (this.#context.masksGrayFailures === true && this.#context.health?.hasSlowLink === true)
-      group.raft.askAllVoters();
+    if (this.#context.health?.hasSlowLink === true && this.#context.isMasking?.() === true) group.raft.askAllVoters();
     const taken = buggify("a read is dropped before its round") ? "too-many" : group.raft.readIndex(id);
     if (taken !== "accepted") group.reads.drop(id, taken === "not-leader" ? group.raft.leader : 0);
   }

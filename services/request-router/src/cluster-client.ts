@@ -2,6 +2,7 @@
 // the control plane and of the partitions.
 import type { Lifecycle } from "@azimuth/aws-protocol/lifecycle.ts";
 import type { ActiveFaults } from "@azimuth/faults/active-faults.ts";
+import { isMasking, isShifted } from "@azimuth/faults/masking.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { Member } from "@azimuth/foundation/members.ts";
 import { ClusterConnection } from "@azimuth/cluster/connection.ts";
@@ -44,9 +45,14 @@ export function connectToCluster(deps: ClusterClientDeps, config: ClusterClientC
   const relays =
     config.maskGrayFailures === false
       ? undefined
-      : new RelayingTransport(deps.transport, { clock, log, nodes: knownNodes });
+      : new RelayingTransport(deps.transport, {
+          clock,
+          log,
+          nodes: knownNodes,
+          isPaused: () => !isMasking(deps, config),
+        });
   const transport = relays ?? deps.transport;
-  const ranks = relays && new NodeRanks((name) => relays.suspect(name));
+  const ranks = new NodeRanks((name) => relays?.suspect(name));
   const slowZone = new SlowZone(clock, config.zone);
   const reachability = createReachability({
     clock,
@@ -57,7 +63,7 @@ export function connectToCluster(deps: ClusterClientDeps, config: ClusterClientC
     ranks,
     pinged() {
       readiness.observe();
-      if (ranks !== undefined) slowZone.observe(Array.from(knownNodes(), (node) => ranks.pingedNode(node)));
+      slowZone.observe(Array.from(knownNodes(), (node) => ranks.pingedNode(node)));
     },
   });
   const canServe = (): boolean => follower.map().credentials.length > 0 && reachability.reachesMajority();
@@ -96,7 +102,10 @@ export function connectToCluster(deps: ClusterClientDeps, config: ClusterClientC
     outOfReach,
     refreshMap,
     electionTimeoutMs: config.electionTimeoutMs,
-    rankOf: (name) => ranks?.rankOf(name),
+    // A shift must not send reads to a worse node, so the ranks count during one even without masking.
+    rankOf: (name) => (ranks.hasShiftedNode || isMasking(deps, config) ? ranks.rankOf(name) : undefined),
+    // A shifted router that still gets requests has no shorter path than that within its zone.
+    isShifted: (name) => ranks.isShifted(name) && !isShifted(deps),
   });
   const services: readonly Lifecycle[] = [
     { stop: () => requester.close() },
@@ -106,8 +115,8 @@ export function connectToCluster(deps: ClusterClientDeps, config: ClusterClientC
   const cluster = { follower, controlClient, refreshMap, syncMap, catalog, dispatcher, tableWaitMs };
   const reached = (): readonly string[] => reachability.responding().filter((name) => !isSilent(name));
   const avoidance = (): Avoidance | undefined => {
-    if (deps.faults !== undefined && deps.faults.of("shift").length > 0) return "shifted";
-    return slowZone.isSlow ? "slow-zone" : undefined;
+    if (isShifted(deps)) return "shifted";
+    return slowZone.isSlow && isMasking(deps, config) ? "slow-zone" : undefined;
   };
   return { cluster, canServe, avoidance, reached, readiness, requester, transport, services };
 }

@@ -9,6 +9,7 @@ import { takeExpiredBody, type ExpiredReport } from "@azimuth/cluster/expired-co
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import { decodeBody } from "@azimuth/rpc/body-codec.ts";
+import type { ResponseMessage } from "@azimuth/rpc/messages.ts";
 import type { Requester } from "@azimuth/rpc/requests.ts";
 import { pingPeriodMs } from "@azimuth/rpc/request-timeouts.ts";
 import type { NodeRanks } from "./gray-failures/node-ranks.ts";
@@ -41,15 +42,18 @@ export interface ReachabilityDeps {
   expired?(tableName: string, items: number): void;
   /** Is called after each round of pings has been sent. */
   pinged?(): void;
-  /** Receives the result of each ping, unless gray failures are not masked. */
+  /** Receives the result of each ping. */
   readonly ranks?: NodeRanks | undefined;
 }
 
 const pingTimeoutMs = 500;
+const latePingMsMax = 10_000;
 /** How long a response counts as recent. It spans several rounds, so that a one-second stall is tolerated. */
 const recentMs = 2500;
 const pingRequest = { method: "identify", group: 0, epoch: 0, trace: "", attempt: 0 } as const;
 const empty = new Uint8Array(0);
+
+type PingResponse = ExpiredReport & AnnouncedHealth & { readonly isShifted?: boolean };
 
 interface Contact {
   /** When the node last responded to any request. */
@@ -73,12 +77,18 @@ export function createReachability(deps: ReachabilityDeps): Reachability {
 
   const ping = (name: string): void => {
     const sentAt = clock.now();
-    observed.request(name, { ...pingRequest, requestToken: empty, body: takeExpiredBody }, pingTimeoutMs, (result) => {
+    // A node whose zone is shifted for its slow network may never respond in time.
+    const accept = (response: ResponseMessage): void => {
+      if (hasBody(response)) deps.ranks?.noteShift(name, decodeBody<PingResponse>(response.body).isShifted === true);
+    };
+    const timeouts = { silenceMs: pingTimeoutMs, mostMs: pingTimeoutMs, late: { withinMs: latePingMsMax, accept } };
+    observed.request(name, { ...pingRequest, requestToken: empty, body: takeExpiredBody }, timeouts, (result) => {
       if (result.kind === "timeout") deps.ranks?.timedOut(name);
       if (result.kind === "disconnected") deps.ranks?.disconnected(name);
-      if (result.kind !== "response" || result.status !== "ok" || result.body.length === 0) return;
-      const { expired = [], ...health } = decodeBody<ExpiredReport & AnnouncedHealth>(result.body);
+      if (result.kind !== "response" || !hasBody(result)) return;
+      const { expired = [], isShifted, ...health } = decodeBody<PingResponse>(result.body);
       for (const [table, items] of expired) deps.expired?.(table, items);
+      deps.ranks?.noteShift(name, isShifted === true);
       deps.ranks?.responded(name, { rank: rankOf(health), roundTripMs: clock.now() - sentAt });
     });
   };
@@ -158,4 +168,8 @@ export function createReachability(deps: ReachabilityDeps): Reachability {
       if (running) ping(name);
     },
   };
+}
+
+function hasBody({ status, body }: Pick<ResponseMessage, "status" | "body">): boolean {
+  return status === "ok" && body.length > 0;
 }

@@ -41,12 +41,13 @@ export interface ReporterDeps {
   readonly partitionBytesMax: number;
   /** Whether the node records events, for which a report gives the cause of a split. */
   readonly hasEvents: boolean;
-  readonly masksGrayFailures?: boolean;
   /** Called with each report for every partition that cannot split. A follower can be hot from its own reads. */
   readonly cannotSplit?: ((partition: number, blocker: SplitBlocker) => void) | undefined;
   identity(): Identity;
   tables(): Iterable<TableDefinition>;
   lacksSpace?(): boolean;
+  isMasking?(): boolean;
+  isShifted?(): boolean;
   /** Returns undefined while the replicas are being opened. */
   replicas(): Replicas | undefined;
   /** Advances index backfills, streams, archiving and restores. Called before each report. */
@@ -107,7 +108,7 @@ export function createReporter(deps: ReporterDeps): Reporter {
     deps.followTables();
     // A node that can store nothing is as good as down. Its silence keeps the control plane from waiting for it, and
     // eventually has its replicas replaced.
-    if (deps.masksGrayFailures === true && host.health()?.rank === healthRanks.stalled) return;
+    if (host.health()?.rank === healthRanks.stalled && deps.isMasking?.() === true) return;
     const damaged = new Set(host.closedReplicas().map(({ group }) => group));
     activeCount = 0;
     const groups = host
@@ -115,7 +116,11 @@ export function createReporter(deps: ReporterDeps): Reporter {
       .map((group) => idleReports.reportOf(group) ?? buildReport(group, replicas.get(group), damaged.has(group)))
       .filter((each) => each !== undefined);
     const { number: node, incarnation } = deps.identity();
-    const health = deps.lacksSpace?.() === true ? { ...host.health(), lacksSpace: true } : host.health();
+    const health = {
+      ...host.health(),
+      ...(deps.lacksSpace?.() === true && { lacksSpace: true }),
+      ...(deps.isShifted?.() === true && { isShifted: true }),
+    };
     const disputedTimes = host.agreedClock.dispute(() =>
       [...deps.tables()].filter(hasLiveRecovery).every(({ recovery }) => isInDispute(recovery)),
     );

@@ -53,8 +53,10 @@ export interface RequestHandlerDeps {
   isIndexLate(): boolean;
   /** Returns whether a scrub has found that a partition's replicas differ, but not which of them is damaged. */
   isDisputed?(group: number): boolean;
-  /** Returns this node's rank, unless it is healthy or gray failures are not masked. */
+  /** Returns this node's rank, unless it is healthy. */
   health?(): AnnouncedHealth | undefined;
+  isMasking?(): boolean;
+  isShifted?(): boolean;
   /** Is called for every request, because scrubs treat idle partitions differently. */
   noteUse?(group: number): void;
   readonly past: Pick<PastStates, "keep">;
@@ -119,7 +121,7 @@ function answer(deps: RequestHandlerDeps, from: string, request: RequestMessage,
       if (isPing && deps.isRelayed?.(from) !== true) deps.probes.notePing(from);
       if (isPing) deps.versions?.notePing(from, request.body[1] ?? 0);
       const counts = isPing ? deps.expired?.take() : undefined;
-      const health = isPing ? deps.health?.() : undefined;
+      const health = isPing && { ...deps.health?.(), ...(deps.isShifted?.() === true && { isShifted: true }) };
       // The list of founders grows with the cluster, and only a new node needs it.
       const identity = isPing ? { ...deps.identify(), foundedWith: {} } : deps.identify();
       return reply("ok", encodeBody({ ...identity, ...counts, ...health } as unknown as Plain));
@@ -243,7 +245,9 @@ function watch(deps: RequestHandlerDeps, from: string, request: RequestMessage, 
   const control = deps.controlPlane();
   // A replica without a leader may have been removed long ago, so its map may be stale. So may a degraded node's.
   const { since } = watchRequestIn(request);
-  if (control === undefined || !control.isInTouch() || deps.health?.()?.isDegraded === true) {
+  const isAvoided =
+    deps.health?.()?.isDegraded === true && (deps.isMasking?.() !== false || deps.isShifted?.() === true);
+  if (control === undefined || !control.isInTouch() || isAvoided) {
     const map = deps.map();
     if (map.revision <= since) return reply("unavailable");
     probe("a node without the control plane gave its copy of the map");

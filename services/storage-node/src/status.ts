@@ -74,6 +74,8 @@ export interface NodeStatus {
   readonly degraded?: (Degradation & { readonly reason: string }) | undefined;
   /** False if the cluster does not react to that by itself. */
   readonly masksGrayFailures?: false;
+  /** Set while an operator has shifted leaders and reads away from the node. */
+  readonly isShifted?: true;
   /** The processes that the node reaches through another node. */
   readonly relayed?: readonly RelayedLink[] | undefined;
   readonly delays?: MeasuredDelays | undefined;
@@ -152,7 +154,9 @@ function originOf({ bootstrap }: PartitionRecord, replica: number): MapPartition
 }
 
 export function nodeStatus(parts: {
-  readonly config: { readonly name: string; readonly zone: string; readonly maskGrayFailures?: boolean | undefined };
+  readonly config: { readonly name: string; readonly zone: string };
+  readonly isMasking?: boolean;
+  readonly isShifted?: boolean;
   readonly identity: Identity;
   readonly host: (ReplicationHost & { stats(): HostStats }) | undefined;
   readonly follower: MapFollower;
@@ -208,7 +212,8 @@ export function nodeStatus(parts: {
     replication: host?.stats(),
     scrub: parts.scrub,
     degraded: degradation && { ...degradation, reason: degradationReason(degradation) },
-    ...(config.maskGrayFailures === false && { masksGrayFailures: false }),
+    ...(parts.isMasking === false && { masksGrayFailures: false }),
+    ...(parts.isShifted === true && { isShifted: true }),
     relayed: parts.relayed,
     delays: parts.delays,
     retiredNodes: [...follower.nodes()].filter(({ retired }) => retired === true).length,

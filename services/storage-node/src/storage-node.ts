@@ -22,6 +22,7 @@
 // The node reaches the outside only through its injected dependencies, so the simulator runs this same code.
 import { HeatHistory } from "@azimuth/capacity/heat-history.ts";
 import { partitionCeiling } from "@azimuth/capacity/partition-meter.ts";
+import { isMasking, isShifted } from "@azimuth/faults/masking.ts";
 import { toHex } from "@azimuth/foundation/bytes.ts";
 import type { ControlPlane } from "@azimuth/control-plane/control-plane.ts";
 import type { Timer } from "@azimuth/foundation/clock.ts";
@@ -212,6 +213,7 @@ class NodeProcess implements StorageNode {
       clock,
       log,
       nodes: () => nodesKnownTo(this.#follower, members),
+      isPaused: () => !isMasking(this.#deps, this.#config),
       pathChanged: (peer, via) =>
         journal?.record({
           kind: "link",
@@ -237,7 +239,9 @@ class NodeProcess implements StorageNode {
       past: this.#past,
       isIndexLate: () => (faults?.of("index-lag").length ?? 0) > 0,
       isDisputed: (group) => this.#opened?.scrubber.isDisputed(group) === true,
-      health: () => (this.#config.maskGrayFailures === false ? undefined : this.#opened?.host.health()),
+      health: () => this.#opened?.host.health(),
+      isMasking: () => isMasking(this.#deps, this.#config),
+      isShifted: () => isShifted(this.#deps),
       noteUse: (group) => this.#opened?.scrubber.noteUse(group),
       log,
       tracer,
@@ -413,6 +417,8 @@ class NodeProcess implements StorageNode {
       disk: this.#opened?.diskGuard?.status(),
       scrub: this.#opened?.scrubber.status(),
       degradation: this.#opened?.host.degradation(),
+      isMasking: isMasking(this.#deps, this.#config),
+      isShifted: isShifted(this.#deps),
       relayed: this.#relays?.relayedLinks(),
       delays: this.#opened?.host.delays(),
     });

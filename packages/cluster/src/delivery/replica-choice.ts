@@ -14,6 +14,8 @@ export interface ReplicaChoiceDeps {
   isSilent?(name: string): boolean;
   /** Returns a node's rank, if it is known. Healthier nodes are tried first. */
   rankOf?(name: string): number | undefined;
+  /** Returns whether reads are shifted away from a node. It is then the last choice among those of its rank. */
+  isShifted?(name: string): boolean;
 }
 
 /** How far a command's search for the leader has come. */
@@ -24,7 +26,11 @@ export interface LeaderSearch {
   readonly isBatch: boolean;
 }
 
-const silentDistance = 2 * (healthRanks.stalled + 1);
+/** The distances of a node, by what is wrong with it. Each exceeds the sum of those before it. */
+const remoteDistance = 1;
+const shiftedDistance = 2;
+const rankDistance = 4;
+const silentDistance = rankDistance * (healthRanks.stalled + 1);
 const leadersMax = 100_000;
 const newSearch: LeaderSearch = { turn: 0, wasRedirected: false, isBatch: false };
 
@@ -80,8 +86,10 @@ export class ReplicaChoice {
 
   #distance(node: number): number {
     const { follower, zone } = this.#deps;
-    const isLocal = follower.node(node)?.zone === zone;
-    return (isLocal ? 0 : 1) + 2 * this.#rankOf(node) + (this.isSilent(node) ? silentDistance : 0);
+    const record = follower.node(node);
+    const isShifted = record !== undefined && this.#deps.isShifted?.(record.name) === true;
+    const place = (record?.zone === zone ? 0 : remoteDistance) + (isShifted ? shiftedDistance : 0);
+    return place + rankDistance * this.#rankOf(node) + (this.isSilent(node) ? silentDistance : 0);
   }
 
   #rankOf(node: number): number {

@@ -22,6 +22,8 @@ export interface RelayDeps {
   nodes(): Iterable<{ readonly name: string; readonly zone: string }>;
   /** Reports a peer's new path (path-reports.ts), whichever end chose it. `via` is undefined for the direct link. */
   pathChanged?(peer: string, via: string | undefined): void;
+  /** Returns whether this process must use only its direct links for now. */
+  isPaused?(): boolean;
 }
 
 /** A peer that is reached through another node. */
@@ -111,7 +113,7 @@ export class RelayingTransport implements Transport {
 
   /** Begins to look for a better path to a node that responds late or not at all. */
   suspect(peer: string): void {
-    if (this.#isClosed || peer === this.self || this.#proberByPeer.has(peer)) return;
+    if (this.#isClosed || peer === this.self || this.#proberByPeer.has(peer) || this.#isPaused()) return;
     this.#proberByPeer.set(
       peer,
       new LinkProber({
@@ -125,11 +127,15 @@ export class RelayingTransport implements Transport {
   }
 
   relayedLinks(): readonly RelayedLink[] {
-    return Array.from(this.#relayByPeer, ([peer, via]) => ({ peer, via }));
+    return this.#isPaused() ? [] : Array.from(this.#relayByPeer, ([peer, via]) => ({ peer, via }));
   }
 
   #relayTo(peer: string): string | undefined {
-    return this.#relayByPeer.size === 0 ? undefined : this.#relayByPeer.get(peer);
+    return this.#relayByPeer.size === 0 || this.#isPaused() ? undefined : this.#relayByPeer.get(peer);
+  }
+
+  #isPaused(): boolean {
+    return this.#deps.isPaused?.() === true;
   }
 
   /** Applies a change of either end's choice. This end's own has priority. */

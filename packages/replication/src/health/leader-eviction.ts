@@ -1,6 +1,8 @@
 // Moves the leaderships of a degraded node to healthier ones. The node does this itself, because the control plane's
 // leader may be the degraded node. A group stays if its healthier voters are no quorum: any leader would then wait
 // for such a node, and a transfer would only add an interruption.
+//
+// Without masking, the node hands over only the groups for which the control plane has asked it to.
 import { probe } from "@azimuth/foundation/probe.ts";
 import type { ReplicaId } from "@azimuth/raft/types.ts";
 import type { Group } from "../group.ts";
@@ -20,6 +22,8 @@ export class LeaderEviction {
   readonly #transfer: Transfer;
   /** The ticks for which each group has been trying to hand over. */
   #ticksByGroup = new Map<Group, number>();
+  /** The successors that the control plane has chosen, until the attempt ends. */
+  readonly #requestedByGroup = new Map<Group, ReplicaId>();
 
   constructor(context: HostContext, health: HealthMonitor, transfer: Transfer) {
     this.#context = context;
@@ -27,14 +31,23 @@ export class LeaderEviction {
     this.#transfer = transfer;
   }
 
+  /** Completes a transfer that the control plane has asked for, if this node's network is too slow for a regular one. */
+  noteRequest(group: Group, to: ReplicaId): void {
+    if (this.#health.degradation?.cause === "slow-network") this.#requestedByGroup.set(group, to);
+  }
+
   tick(): void {
     const before = this.#ticksByGroup;
     if (before.size > 0) this.#ticksByGroup = new Map();
-    if (this.#health.degradation === undefined) return;
+    if (this.#health.degradation === undefined) return this.#requestedByGroup.clear();
+    const isMasking = this.#context.isMasking?.() === true;
     for (const group of this.#context.groups.values()) {
-      if (group.resetting) continue;
+      if (group.resetting || !(isMasking || this.#requestedByGroup.has(group))) continue;
       if (group.leads) this.#handOver(group, before.get(group) ?? 0);
       else if (this.#health.syncs.isStalled) releaseWaiters(group);
+    }
+    for (const group of this.#requestedByGroup.keys()) {
+      if (!this.#ticksByGroup.has(group)) this.#requestedByGroup.delete(group);
     }
   }
 
@@ -60,6 +73,8 @@ export class LeaderEviction {
       group.raft.config.voters.length,
     );
     if (othersRank >= this.#health.rank) return undefined;
+    const requested = successors.find(({ replica }) => replica === this.#requestedByGroup.get(group));
+    if (requested !== undefined && requested.rank <= othersRank) return requested.replica;
     const best = bestOf(successors);
     return best[group.id % best.length]?.replica;
   }

@@ -24,9 +24,24 @@ export class NodeRanks {
   readonly #pingsByNode = new Map<string, Pings>();
   /** The ranks of the nodes that are not healthy. */
   readonly #rankByNode = new Map<string, number>();
+  readonly #shifted = new Set<string>();
 
   constructor(suspectLink: (name: string) => void) {
     this.#suspectLink = suspectLink;
+  }
+
+  get hasShiftedNode(): boolean {
+    return this.#shifted.size > 0;
+  }
+
+  /** Returns whether the node said in its last response that an operator has shifted reads away from it. */
+  isShifted(name: string): boolean {
+    return this.#shifted.has(name);
+  }
+
+  noteShift(name: string, isShifted: boolean): void {
+    if (isShifted) this.#shifted.add(name);
+    else this.#shifted.delete(name);
   }
 
   responded(name: string, ping: { readonly rank: number; readonly roundTripMs: number }): void {
@@ -48,6 +63,7 @@ export class NodeRanks {
   }
 
   disconnected(name: string): void {
+    this.#shifted.delete(name);
     this.#noteRoundTrip(name, Infinity);
   }
 
@@ -70,6 +86,7 @@ export class NodeRanks {
       if (names.has(name)) continue;
       this.#pingsByNode.delete(name);
       this.#rankByNode.delete(name);
+      this.#shifted.delete(name);
     }
   }
 

@@ -38,7 +38,7 @@ export interface StorageNodeDeps {
   readonly disk?: Disk | undefined;
   /** Where tables are archived. Absent: there are no backups, and no point-in-time recovery. */
   readonly archive?: ObjectStore | undefined;
-  /** The active faults, for `index-lag`. Other faults are injected into the dependencies. */
+  /** The active faults, for `index-lag`, `shift` and `pause-masking`. Others are injected into the dependencies. */
   readonly faults?: ActiveFaults | undefined;
   /** In a simulation, returns the bytes that a partition is declared to hold besides its items. */
   readonly declaredBytesOf?: ((partition: number) => number) | undefined;

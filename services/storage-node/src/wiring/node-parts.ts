@@ -18,6 +18,7 @@ import type { PastStates } from "@azimuth/partition/past-states.ts";
 import type { TransactionRecovery } from "@azimuth/partition/transactions/transaction-recovery.ts";
 import type { HealthListener } from "@azimuth/replication/health/health-monitor.ts";
 import type { ReplicaListener } from "@azimuth/replication/host-context.ts";
+import { isMasking, isShifted } from "@azimuth/faults/masking.ts";
 import { createReplicationHost, type NodeReplicationHost } from "@azimuth/replication/replication-host.ts";
 import { replicaIdOf } from "@azimuth/replication/host-api.ts";
 import type { Plain, WireMessage } from "@azimuth/rpc/messages.ts";
@@ -151,7 +152,7 @@ function wireHost(context: NodeContext, listener: ReplicaListener): NodeReplicat
       }),
     ...(replication === undefined ? {} : { limits: replication }),
     health: wireHealthListener(context),
-    masksGrayFailures: context.config.maskGrayFailures !== false,
+    isMasking: () => isMasking(context.deps, context.config),
     listener,
   });
 }
@@ -189,7 +190,8 @@ function wireReporter(context: NodeContext, host: NodeReplicationHost, idleRepor
     random: random.split("reports"),
     partitionBytesMax: context.config.partitionBytesMax ?? defaultPartitionBytesMax,
     hasEvents: journal !== undefined,
-    masksGrayFailures: context.config.maskGrayFailures !== false,
+    isMasking: () => isMasking(context.deps, context.config),
+    isShifted: () => isShifted(context.deps),
     cannotSplit: journal && createBlockerEvents(journal, clock, (group) => tableOfGroup(context.follower, group)),
     identity: context.identity,
     tables: () => context.follower.tables(),

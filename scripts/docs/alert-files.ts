@@ -59,7 +59,7 @@ export function runbookPage(): string {
       [
         ["restart", "`azimuth restart node-2`", "The process, or each one of a zone, starts again with its data."],
         ["drain", "`azimuth drain node-2`", "The node's replicas move to the other nodes of its zone, if it has any."],
-        ["shift", "`azimuth shift az-2`", "The load balancer uses the routers of the other zones."],
+        ["shift", "`azimuth shift az-2`", "Leaders, reads and the load balancer's traffic go to the other zones."],
       ],
     ),
     ...entries,

@@ -1,4 +1,6 @@
 // Reads from the nodes' status what they have detected: that they are degraded, or reach a process through a relay.
+// It also reads which nodes and routers an operator has shifted.
+import { listText } from "@azimuth/foundation/text/words.ts";
 import type { NodeView } from "../cluster-status.ts";
 import { listAt, numberAt, stringAt } from "../json-fields.ts";
 
@@ -24,9 +26,10 @@ export function grayFailuresIn(body: unknown): Pick<NodeView, "degraded" | "rela
   return { ...(degraded && { degraded }), ...(relayed.length > 0 && { relayed }) };
 }
 
-/** Returns a sentence for each degraded node, and one for all relayed links. */
+/** Returns a sentence for the shifted nodes, one for each degraded node, and one for all relayed links. */
 export function grayFailureProblems(nodes: readonly { readonly name: string; readonly body: unknown }[]): string[] {
-  const problems: string[] = [];
+  const shifted = nodes.filter(({ body }) => isShifted(body)).map(({ name }) => name);
+  const problems = shifted.length === 0 ? [] : [`Leaders and reads are shifted away from ${listText(shifted)}.`];
   // Both ends of a link between two nodes report it.
   const textByLink = new Map<string, string>();
   for (const { name, body } of nodes) {
@@ -45,13 +48,19 @@ export function grayFailureProblems(nodes: readonly { readonly name: string; rea
   return [...problems, `Messages are relayed around broken or slow links: ${links.join("; ")}.`];
 }
 
+function isShifted(body: unknown): boolean {
+  return (body as { readonly isShifted?: unknown } | undefined)?.isShifted === true;
+}
+
 function reactionOf(body: unknown): string {
   const isMasked = (body as { readonly masksGrayFailures?: unknown }).masksGrayFailures !== false;
   return isMasked ? "Leaders and reads avoid it." : "The masking of gray failures is off.";
 }
 
-/** Takes a router's response to GET /status. A shift needs no sentence, because it is listed as a fault. */
+/** Takes a router's response to GET /status. */
 export function slowZoneProblems(name: string, body: unknown): readonly string[] {
-  if (stringAt(body, "avoidance") !== "slow-zone") return [];
+  const avoidance = stringAt(body, "avoidance");
+  if (avoidance === "shifted") return [`Traffic is shifted away from ${name}, if a load balancer has other routers.`];
+  if (avoidance !== "slow-zone") return [];
   return [`${name} is in a zone with slow links, and asks the load balancer to prefer other routers.`];
 }

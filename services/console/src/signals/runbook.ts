@@ -16,6 +16,7 @@ export const windowNote =
   `For a rate, a mean or a percentile, "Now" covers the last ${rateWindowMs / 1_000} s, so ` +
   "it needs that long to show a change in full.";
 
+const shiftZone = "Shift away from the zone, which moves its leaders, its reads and the traffic of its routers.";
 const drain = "Drain the node if its zone has another one. Otherwise only a repair of the node helps.";
 const shift = "Shift traffic from the zone, if other zones have routers.";
 const twoZones = "Find the cause in each zone, and repair one. A restart repairs only a process that is down.";
@@ -77,7 +78,7 @@ export const runbook: Readonly<Record<AlertName, RunbookEntry>> = {
       {
         sign: "The round trips of one zone's nodes stand out, and the other zones are healthy.",
         cause: "The zone's links are slow, and it still has leaders or traffic.",
-        action: shift,
+        action: shiftZone,
       },
       {
         sign: "Only one router is slow, and no node stands out.",
@@ -144,7 +145,7 @@ export const runbook: Readonly<Record<AlertName, RunbookEntry>> = {
         action: drain,
         cause: "It loses packets, which can also cause relayed links.",
       },
-      { sign: "All nodes of a zone are slow.", cause: "The zone's links are slow.", action: shift },
+      { sign: "All nodes of a zone are slow.", cause: "The zone's links are slow.", action: shiftZone },
       {
         sign: "The clients' latency stays high after the leaders have left the node.",
         cause: "A second zone is impaired, so each write waits for the slow node.",

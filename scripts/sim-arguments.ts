@@ -4,6 +4,7 @@ import { FlagError, oneOf, parseWords, wholeNumber } from "@azimuth/foundation/f
 import type { CorpusEntry } from "@azimuth/simulation/corpus.ts";
 import { workloadNames } from "@azimuth/simulation/random-options.ts";
 import { scenarios } from "@azimuth/simulation/faults/fault-plan.ts";
+import { operationsScenario } from "@azimuth/simulation/operations/operations-plan.ts";
 import { regionScenarios } from "@azimuth/simulation/regions/region-options.ts";
 
 const defaultLoadMs = 60_000;
@@ -148,7 +149,7 @@ function requestOf(flags: Flags): RunRequest {
   const stopAt = flags["stop-at"];
   const usual = flags.drill === undefined ? "swarm" : "calm";
   const scenario = oneOf("scenario", flags.scenario ?? usual, Object.keys({ ...scenarios, ...regionScenarios }));
-  if (scenario in regionScenarios && flags.workloads !== undefined) {
+  if ((scenario in regionScenarios || scenario === operationsScenario) && flags.workloads !== undefined) {
     throw new FlagError(`--scenario ${scenario} has its own workloads, so --workloads has no effect`);
   }
   return {

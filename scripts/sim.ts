@@ -19,6 +19,8 @@ import { parseCorpus } from "@azimuth/simulation/corpus.ts";
 import { scenarios } from "@azimuth/simulation/faults/fault-plan.ts";
 import { keySplitScenario } from "@azimuth/simulation/key-splits/key-split-options.ts";
 import { expectedOfKeySplits } from "@azimuth/simulation/key-splits/key-splits.ts";
+import { expectedOfOperations } from "@azimuth/simulation/operations/maintenance.ts";
+import { operationsScenario } from "@azimuth/simulation/operations/operations-plan.ts";
 import { expectedInRegions } from "@azimuth/simulation/regions/region-coverage.ts";
 import { regionScenarios } from "@azimuth/simulation/regions/region-options.ts";
 import {
@@ -33,6 +35,10 @@ const progressWidth = 30;
 /** The number of seeds between progress lines when the output is not a terminal. */
 const linesEvery = 50;
 const lineLengthMax = 300;
+const expectedByScenario: Readonly<Record<string, readonly string[]>> = {
+  [keySplitScenario]: expectedOfKeySplits,
+  [operationsScenario]: expectedOfOperations,
+};
 
 type ManyArguments = Extract<SimArguments, { readonly seeds: unknown }>;
 
@@ -257,7 +263,7 @@ async function many(jobs: readonly Job[], words: ManyArguments): Promise<boolean
   if (!coverage) return failed.length === 0;
   const inRegions = words.request.scenario in regionScenarios ? expectedInRegions(words.request.scenario) : undefined;
   const kinds = inRegions?.faults ?? new Set(jobs.flatMap(({ scenario }) => scenarios[scenario] ?? []));
-  const expected = words.request.scenario === keySplitScenario ? expectedOfKeySplits : inRegions?.probes;
+  const expected = expectedByScenario[words.request.scenario] ?? inRegions?.probes;
   const { text, isComplete } = formatCoverage({ probes, faults }, [...kinds], done, expected);
   process.stdout.write(text);
   return failed.length === 0 && isComplete;

@@ -17,6 +17,8 @@ import { KeySplits } from "./key-splits/key-splits.ts";
 import { encryptionSettings } from "./world/encryption.ts";
 import { checkProgress } from "./lasting/check-progress.ts";
 import { lastingLoadMsMax, zoneOfClient, type LastingPlan } from "./lasting/lasting-options.ts";
+import { operationsScenario, type OperationsPlan } from "./operations/operations-plan.ts";
+import { OperationsRun } from "./operations/operations-run.ts";
 import type { PeakPlan } from "./overload/peak-options.ts";
 import { offerPeak } from "./overload/peaks.ts";
 import { regionScenarios, type RegionOptions } from "./regions/region-options.ts";
@@ -56,12 +58,14 @@ export interface SimulationOptions {
   readonly maskGrayFailures?: boolean | undefined;
   /** False turns load shedding off, in a run with one region. */
   readonly loadShedding?: boolean | undefined;
+  /** True lets nodes stop without permission, in the scenario `operations`. */
+  readonly forcesStops?: boolean | undefined;
   readonly trace?: ((line: string) => void) | undefined;
 }
 
 export interface SimulationResult extends FindingsSummary {
   readonly seed: string;
-  readonly options: RandomOptions | RegionOptions;
+  readonly options: RandomOptions | RegionOptions | OperationsPlan;
   readonly virtualMs: number;
   readonly events: number;
   readonly calls: number;
@@ -95,7 +99,7 @@ interface Load {
 
 export async function runSimulation(options: SimulationOptions): Promise<SimulationRun> {
   const findings: Findings = new Findings(() => run.time.now(), options.trace);
-  const run = options.scenario in regionScenarios ? new RegionRun(options, findings) : new Run(options, findings);
+  const run = createRun(options, findings);
   const probes = new Map<string, number>();
   setProbeSink((name) => probes.set(name, (probes.get(name) ?? 0) + 1));
   setBuggifyDecider(run.buggify);
@@ -117,6 +121,11 @@ export async function runSimulation(options: SimulationOptions): Promise<Simulat
     probes: Object.fromEntries(probes),
   };
   return { result, historyByWorkload: findings.historyByWorkload, anomaliesByWorkload: findings.anomaliesByWorkload };
+}
+
+function createRun(options: SimulationOptions, findings: Findings): Run | RegionRun | OperationsRun {
+  if (options.scenario === operationsScenario) return new OperationsRun(options, findings);
+  return options.scenario in regionScenarios ? new RegionRun(options, findings) : new Run(options, findings);
 }
 
 /** Returns the workloads that a seed chooses. */

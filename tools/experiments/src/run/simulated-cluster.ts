@@ -20,7 +20,7 @@ import { defaultWriteBufferLimits } from "@azimuth/storage/write-buffer/bufferin
 import { assert } from "@azimuth/foundation/assert.ts";
 import { raftTimesOf } from "../plan/cluster-settings.ts";
 import type { Point } from "../plan/experiment.ts";
-import { LoadBalancer } from "./load-balancer.ts";
+import { LoadBalancer } from "@azimuth/simulation/world/load-balancer.ts";
 import { MachineModel } from "./machine-model.ts";
 import type { OpenScript, ScriptLoad } from "./script-load.ts";
 

@@ -103,6 +103,8 @@ export const scenarios: Readonly<Record<string, readonly FaultKind[]>> = {
   overload: [],
   // One node is wiped or returns, under a steady load (healing/healing-options.ts).
   healing: [],
+  // Planned operations beside faults that the cluster survives (operations/operations-plan.ts).
+  operations: [],
   crashes: ["kill-node", "kill-zone", "kill-all", "kill-router", "rolling-restart", "pause"],
   network: ["cut-zone", "cut-node", "cut-one-way", "delay", "swizzle", "reset", "loss", "lost-responses"],
   // Nodes lack pre-vote or check-quorum, and choose anew at each start (election-rules.ts).

@@ -4,7 +4,7 @@
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { FetchJson, FetchResult } from "@azimuth/operator/http.ts";
 import { preferredRouters, type RouterState } from "@azimuth/operator/router-choice.ts";
-import type { World } from "@azimuth/simulation/world/world.ts";
+import type { World } from "./world.ts";
 import type { SendAttempt } from "@azimuth/runs/script/script-log.ts";
 
 const healthCheckPeriodMs = 1_000;

@@ -56,6 +56,8 @@ import { planCapacity, type Traffic } from "./scaling/plan-capacity.ts";
 import { waitTimeoutOf, WaitQueue, type WaitingCommand } from "./wait-queue.ts";
 import type { MapDelta, MapSource } from "@azimuth/cluster/map/watch.ts";
 import type { EventJournal } from "@azimuth/cluster/events/event-journal.ts";
+import type { WaitingOperation } from "@azimuth/cluster/control/stop-commands.ts";
+import { StopKeeper } from "./stops/stop-keeper.ts";
 import { withEvents } from "./decide/events.ts";
 
 export interface ControlPlaneDeps {
@@ -92,6 +94,8 @@ export interface ControlPlane extends StateMachine, MapSource {
   isLeading(): boolean;
   /** Returns the drains and the rebalancing that are not finished; undefined on a replica that does not lead. */
   pendingOperations(): readonly PendingOperation[] | undefined;
+  /** Returns the stops and restarts that wait for permission; none on a replica that does not lead. */
+  waitingStops(): readonly WaitingOperation[];
   /** Lists the restore points that archives must keep now; `done` never runs on a replica that does not lead. */
   archives(done: (archives: readonly KeptArchive[]) => void): void;
   archiveDescriptions(): ArchiveDescriptions;
@@ -132,6 +136,7 @@ class GroupZero implements ControlPlane {
   readonly #autoadmin: Autoadmin;
   readonly #tokenBuckets = new TokenBuckets();
   readonly #clockJumps: ClockJumpWatch;
+  readonly #stops: StopKeeper;
   readonly #timer: Timer;
   readonly #scaleTimer: Timer;
   readonly #listeners = new Set<() => void>();
@@ -165,6 +170,7 @@ class GroupZero implements ControlPlane {
       },
       config.autoadmin,
     );
+    this.#stops = new StopKeeper(deps.clock, () => this.#autoadmin.view(this.#machine.state));
     this.#timer = deps.clock.every(config.autoadmin.planPeriodMs, () => {
       awake.tick();
       this.#plan();
@@ -197,6 +203,7 @@ class GroupZero implements ControlPlane {
     this.#leading = true;
     this.#leadingSince = this.#deps.clock.now();
     this.#tokenBuckets.clear();
+    this.#stops.reset();
     this.#autoadmin.start();
     this.#bootstrapIfNew();
   }
@@ -229,6 +236,11 @@ class GroupZero implements ControlPlane {
   }
 
   handle(command: ControlRequest, done: (response: ControlResponse) => void, identity?: CommandIdentity): void {
+    if (command.operation !== "AskToStop" || !this.#leading) return this.#accept(command, done, identity);
+    this.#stops.ask(command, (asked, decided) => this.#accept(asked, decided), done);
+  }
+
+  #accept(command: ControlRequest, done: (response: ControlResponse) => void, identity?: CommandIdentity): void {
     if (this.#closed) return done({ status: "unavailable", reason: "shutting down" });
     if (!this.#leading) return done(this.#notLeader());
     if (command.operation === "DrawCapacity") {
@@ -292,6 +304,10 @@ class GroupZero implements ControlPlane {
 
   pendingOperations(): readonly PendingOperation[] | undefined {
     return this.#leading ? pendingOperations(this.#autoadmin.view(this.#machine.state)) : undefined;
+  }
+
+  waitingStops(): readonly WaitingOperation[] {
+    return this.#leading ? this.#stops.waiting() : [];
   }
 
   archives(done: (archives: readonly KeptArchive[]) => void): void {
@@ -499,5 +515,7 @@ class GroupZero implements ControlPlane {
     if (!this.#leading || this.#closed || this.#inFlight) return;
     if (this.#machine.state.meta === undefined) return this.#bootstrapIfNew();
     this.#autoadmin.run(this.#machine.state);
+    if (this.#machine.state.meta.stops === undefined) return;
+    for (const release of this.#stops.plan()) this.handle(release, () => {});
   }
 }

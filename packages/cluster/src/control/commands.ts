@@ -4,6 +4,7 @@
 //
 // The body of a request with the method "control" is a ControlRequest, and that of its response a ControlOutcome.
 import type { Blocker } from "./blockers.ts";
+import type { AskToStopCommand, ReleaseStopCommand } from "./stop-commands.ts";
 import type { LeaseRequest, Grants } from "@azimuth/capacity/lease.ts";
 import type { FastClock } from "@azimuth/model/archives/archive-time.ts";
 import type { GlobalTableEventCommand, JoinGlobalTableCommand } from "@azimuth/model/replicas/replica-commands.ts";
@@ -52,7 +53,7 @@ export interface NodeActionCommand {
   readonly operation: "NodeWish";
   readonly name: string;
   readonly wish: NodeAction;
-  /** Whether a drain takes unsafe steps instead of waiting. It also applies to a drain in progress. */
+  /** Whether a drain or a removal takes unsafe steps. It also applies to a drain in progress. */
   readonly force?: boolean;
 }
 
@@ -62,6 +63,12 @@ export interface NodeActionCommand {
  */
 export interface CheckDrainCommand {
   readonly operation: "CheckDrain";
+  readonly name: string;
+}
+
+/** Is rejected if the removal of a node would be, and changes nothing. */
+export interface CheckRemovalCommand {
+  readonly operation: "CheckRemoval";
   readonly name: string;
 }
 
@@ -250,6 +257,9 @@ export type ControlCommand =
   | SetNodeStateCommand
   | NodeActionCommand
   | CheckDrainCommand
+  | CheckRemovalCommand
+  | AskToStopCommand
+  | ReleaseStopCommand
   | ForgetNodeCommand
   | ArchiveEncryptedCommand
   | CreateCredentialCommand

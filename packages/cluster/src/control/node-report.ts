@@ -121,6 +121,11 @@ export interface NodeReport {
   readonly isShifted?: boolean;
   /** True if the node's syncs take half an election timeout or more, whatever those of its peers take. */
   readonly hasSlowDisk?: boolean;
+  /** The routers that reach the node directly, and whether others may still be looking for it after its start. */
+  readonly routers?: readonly string[];
+  readonly isNew?: boolean;
+  /** True if the node has been told that it may stop, perhaps by its peers during an upgrade. */
+  readonly isStopping?: boolean;
   /** Version 0.8 does not report its links. */
   readonly links?: LinkReport;
 }

@@ -3,8 +3,13 @@ import type { IndexDefinition, TableDefinition } from "@azimuth/model/table.ts";
 import type { SplitBlocker } from "@azimuth/placement/boundary.ts";
 import type { NodeRecord } from "./cluster-map.ts";
 
-/** The version that nodes register and routers send with their pings. Version 0 routes by the token alone. */
-export const protocolVersion = 1;
+/**
+ * The version that nodes register and routers send with their pings. Version 0 routes by the token alone, and version 1
+ * stops without asking the control plane.
+ */
+export const protocolVersion = 2;
+/** The first version that routes within a partition key. */
+export const keySplitsVersion = 1;
 
 interface IndexedTable extends Pick<TableDefinition, "tableId" | "name"> {
   readonly indexes?: readonly Pick<IndexDefinition, "indexId" | "kind" | "vector">[] | undefined;
@@ -22,6 +27,6 @@ export function wholeKeysReason(
 
 /** Returns whether a node that may return has last run an earlier version. */
 export function hasOutdatedNode(nodes: Iterable<NodeRecord>): boolean {
-  for (const { retired, protocol = 0 } of nodes) if (retired !== true && protocol < protocolVersion) return true;
+  for (const { retired, protocol = 0 } of nodes) if (retired !== true && protocol < keySplitsVersion) return true;
   return false;
 }

@@ -144,6 +144,10 @@ export function viewCluster(
     const memberMs = awakeMsSince(observations.joinedAtByNode?.get(node) ?? -Infinity);
     return record.retired === true || Math.min(silence(node), memberMs) >= options.nodeDeadAfterMs;
   };
+  const stopping = new Set([
+    ...(state.meta?.stops ?? []).flatMap(({ name }) => state.nodeByName(name)?.number ?? []),
+    ...[...observations.reports].flatMap(([node, { report }]) => (report.isStopping && isReporting(node) ? node : [])),
+  ]);
   const isDeadByNode = new Map([...state.nodes.keys()].map((node) => [node, isDead(node)]));
   return {
     state,
@@ -156,7 +160,7 @@ export function viewCluster(
     isLive: (node) => live.has(node),
     isSilent,
     isDead: (node) => isDeadByNode.get(node) ?? isDead(node),
-    isStopping: () => false,
+    isStopping: (node) => stopping.has(node),
     rankOf(node) {
       if (isSilent(node)) return healthRanks.stalled;
       const report = observations.reports.get(node)?.report;

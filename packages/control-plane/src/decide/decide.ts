@@ -35,6 +35,7 @@ import { decideDropDeletedTables } from "./streams/drop-deleted-tables.ts";
 import { decideKinesisDestination } from "./streams/kinesis-destination.ts";
 import { decideScale, decideSetScaling } from "./scaling.ts";
 import { decideRecordSplit, decideStartSplit } from "./split.ts";
+import { decideAskToStop, decideReleaseStop } from "../stops/decide-stop.ts";
 import type { ControlDecision, DecisionContext } from "./decision.ts";
 
 export function decide(state: ControlState, command: ControlCommand, given: DecisionContext): ControlDecision {
@@ -95,6 +96,15 @@ function decideByOperation(state: ControlState, command: ControlCommand, context
       return decideNodeAction(state, command, context);
     case "CheckDrain":
       return decideCheckDrain(state, command, context);
+    case "CheckRemoval":
+      return {
+        ...decideNodeAction(state, { operation: "NodeWish", name: command.name, wish: "remove" }, context),
+        effects: [],
+      };
+    case "AskToStop":
+      return decideAskToStop(state, command, context);
+    case "ReleaseStop":
+      return decideReleaseStop(state, command);
     case "ForgetNode":
       return decideForgetNode(state, command);
     case "StartReplacement":

@@ -5,6 +5,9 @@ import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import type { NodeRecord } from "@azimuth/cluster/map/cluster-map.ts";
 import type { CheckDrainCommand, NodeActionCommand } from "@azimuth/cluster/control/commands.ts";
 import { blockersToDrain } from "../autoadmin/pending-operations.ts";
+import { describeBlockers } from "@azimuth/cluster/control/blockers.ts";
+import type { ClusterView } from "../autoadmin/observations.ts";
+import { checkStep } from "../safety/check-step.ts";
 import { putNode } from "../state/control-records.ts";
 import type { ControlState } from "../state/control-state.ts";
 import { refused, type ControlDecision, type DecisionContext } from "./decision.ts";
@@ -12,11 +15,11 @@ import { refused, type ControlDecision, type DecisionContext } from "./decision.
 export function decideNodeAction(
   state: ControlState,
   { name, wish: action, force }: NodeActionCommand,
-  { options }: DecisionContext,
+  { options, viewOf }: DecisionContext,
 ): ControlDecision {
   const node = state.nodeByName(name);
   if (node === undefined) return refused("NodeNotFound", `There is no node ${name}.`);
-  if (action === "remove") return remove(state, node);
+  if (action === "remove") return remove(state, node, force === true ? undefined : viewOf?.(state));
   if (action === "use") return node.state === "draining" ? become(node, "up") : unchanged(node);
   const isForced = force === true;
   if (node.state === "draining") {
@@ -71,7 +74,7 @@ function findBlocker(state: ControlState, node: NodeRecord, replicas: number): s
 }
 
 /** Deletes the node's record immediately: a node that was only marked would rejoin when its process restarts. */
-function remove(state: ControlState, node: NodeRecord): ControlDecision {
+function remove(state: ControlState, node: NodeRecord, view: ClusterView | undefined): ControlDecision {
   const copies = replicasOn(state, node.number);
   if (copies > 0) {
     const what = copies === 1 ? "a copy of one partition" : `copies of ${copies} partitions`;
@@ -79,6 +82,9 @@ function remove(state: ControlState, node: NodeRecord): ControlDecision {
   }
   // A node that is up could be given replicas at any time.
   if (node.state === "up") return refused("NodeNeeded", `${node.name} is in use: drain it first.`);
+  // A node without replicas may still relay the messages of others.
+  const blockers = view === undefined ? [] : checkStep(view, { kind: "stop", nodes: [node.number] });
+  if (blockers.length > 0) return refused("NodeNeeded", describeBlockers(blockers).join(" "));
   return { effects: [{ kind: "delete", record: "node", id: String(node.number) }], outcome: { node } };
 }
 

@@ -28,6 +28,17 @@ export interface ClusterMeta {
   readonly rootKeys?: readonly { readonly node: string; readonly digest: string }[];
   /** The latest restores that failed, by the name of their table, until that name is used again. */
   readonly failedRestores?: readonly { readonly name: string; readonly reason: string }[];
+  /** The permissions to stop that have not been released (stops/). Absent if there are none. */
+  readonly stops?: readonly StopGrant[];
+}
+
+export interface StopGrant {
+  /** The name of a node or a router. */
+  readonly name: string;
+  /** The operation that has the permission. */
+  readonly holder: string;
+  /** The NodeReport.session of the node's process at the time, if it had reported. */
+  readonly session?: string | undefined;
 }
 
 /** The partitions that a deleted table had, until no node holds a replica of them any more. */

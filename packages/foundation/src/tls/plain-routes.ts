@@ -1,6 +1,7 @@
 // The routes that host agents, nodes and routers serve over plain HTTP in a cluster with a certificate authority. Every
 // other route needs a certificate of the cluster. These are the routes of the first version, on which scripts, health
-// checks and Prometheus rely, so the lists never grow. `--strict-tls` closes them too.
+// checks and Prometheus rely, so the lists do not grow. The exception is /prepare-stop, which a pod must reach
+// when its certificate has expired. `--strict-tls` closes them too.
 import type { Caller } from "./real-caller.ts";
 
 const forEveryone: readonly string[] = ["GET /health", "GET /metrics"];
@@ -9,6 +10,7 @@ const forMonitors: readonly string[] = ["GET /status", "GET /processes"];
 const forOwner: readonly string[] = [
   "GET /bootstrap-credentials",
   "POST /drain",
+  "POST /prepare-stop",
   "POST /split",
   "POST /start",
   "POST /stop",

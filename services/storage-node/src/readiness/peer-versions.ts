@@ -2,7 +2,7 @@
 // for the end of a rolling upgrade. The cluster map has the versions of the nodes. Routers are not registered, but each
 // pings every node twice a second.
 import type { NodeRecord } from "@azimuth/cluster/map/cluster-map.ts";
-import { hasOutdatedNode, protocolVersion } from "@azimuth/cluster/map/key-splits.ts";
+import { hasOutdatedNode, keySplitsVersion } from "@azimuth/cluster/map/key-splits.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 
 /** How long no outdated process must have been seen. It gives routers time to find a node that has just restarted. */
@@ -26,7 +26,7 @@ export class PeerVersions {
 
   notePing(router: string, version: number): void {
     this.#hasHeardRouter = true;
-    if (version >= protocolVersion) return void this.#outdatedRouters.delete(router);
+    if (version >= keySplitsVersion) return void this.#outdatedRouters.delete(router);
     this.#outdatedRouters.add(router);
     this.#outdatedAt = this.#clock.now();
   }

@@ -16,6 +16,8 @@ import { withoutNode } from "@azimuth/local-cluster/change-plan.ts";
 import type { ProgressDeps } from "./drain-node.ts";
 import { replicaCounts, unknownNode } from "./replica-counts.ts";
 
+type DiscardDeps = PlanDeps & Pick<LocalDeps, "now">;
+
 const statusTimeoutMs = 1_000;
 const pollMs = 100;
 /** The time that a node gets to delete its last replica after the map says that it has none. */
@@ -24,14 +26,10 @@ const emptyWithinMs = 5_000;
 export async function removeNode(deps: LocalDeps, manager: NodeManager, name: string): Promise<void> {
   const { directory, print, line } = deps;
   await withPlan(deps, async (cluster) => {
-    const node = cluster.nodes.find((one) => one.name === name);
-    if (node === undefined) throw unknownNode(name, cluster.nodes);
+    if (cluster.nodes.every((node) => node.name !== name)) throw unknownNode(name, cluster.nodes);
     await removeFromMap(deps, manager, { name, isPlanned: true });
-    const isEmpty = await confirmEmpty(deps, node);
-    await stopNode(deps, cluster, name);
     const data = join(directory, name);
-    if (isEmpty) removeNodeFolder(data);
-    const dataNote = isEmpty
+    const dataNote = (await discardNode(deps, cluster, name))
       ? "its data folder is deleted"
       : `${data} is kept, because the node did not confirm that it is empty`;
     print(`${name} is stopped and removed from the cluster; ${dataNote}. \`${line("status")}\` shows the others.\n`);
@@ -56,7 +54,16 @@ async function removeFromMap(
   throw new CommandError(`${errorOf(response)}${advice}`);
 }
 
-async function confirmEmpty({ fetchJson, now }: LocalDeps, { http }: Member): Promise<boolean> {
+/** Stops a node that has left the cluster map. Returns whether it was empty, in which case its folder is deleted. */
+export async function discardNode(deps: DiscardDeps, cluster: LocalCluster, name: string): Promise<boolean> {
+  const node = cluster.nodes.find((one) => one.name === name);
+  const isEmpty = node !== undefined && (await confirmEmpty(deps, node));
+  await stopNode(deps, cluster, name);
+  if (isEmpty) removeNodeFolder(join(deps.directory, name));
+  return isEmpty;
+}
+
+async function confirmEmpty({ fetchJson, now }: DiscardDeps, { http }: Member): Promise<boolean> {
   const until = now() + emptyWithinMs;
   do {
     const status = await fetchJson(`http://${http}/status`, { timeoutMs: statusTimeoutMs });

@@ -71,7 +71,7 @@ export type SplitCause =
 
 export type MoveCause = "node-lost" | "damaged" | "drain" | "too-few" | "zones" | "balance" | "unknown";
 
-export type NodeChange = "joined" | "replaced" | "down" | "up" | "draining" | "removed";
+export type NodeChange = "joined" | "replaced" | "down" | "up" | "draining" | "drained" | "undrained" | "removed";
 
 /** An event with its position in a sequence, from 1 and without holes. */
 export interface NumberedEvent {

@@ -152,6 +152,8 @@ function nodeText({ node, zone, cause }: Facts<"node">): string {
     down: `${node} was marked as down because it stopped reporting to the control plane`,
     up: `${node} takes replicas again`,
     draining: `${node} is being drained at an operator's request`,
+    drained: `${node} is drained, and holds no replica`,
+    undrained: `${node} takes replicas again because an operator undid its drain`,
     removed: `${node} was removed from the cluster at an operator's request`,
   }[cause];
 }

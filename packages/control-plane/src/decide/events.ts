@@ -20,7 +20,8 @@ export function withEvents(
 ): readonly ControlEffect[] {
   const effects = decided.map((effect) => withCause(effect, command));
   const lastByRecord = new Map(effects.map((effect) => [`${effect.record} ${effect.id}`, effect]));
-  const facts = [...lastByRecord.values()].flatMap((effect) => factsOf(state, effect));
+  const last = [...lastByRecord.values()];
+  const facts = [...last.flatMap((effect) => factsOf(state, effect)), ...drainedFacts(state, last)];
   const meta = effects.findLast((effect) => effect.kind === "put" && effect.record === "meta")?.value ?? state.meta;
   if (facts.length === 0 || meta === undefined) return effects;
   const { eventCount = 0 } = meta;
@@ -74,8 +75,34 @@ function nodeFacts(
   // The event of its successor covers a node that has lost its data.
   if (record === undefined || record.retired === true || before?.state === after?.state) return [];
   const arrival = state.nodeByName(record.name) === undefined ? "joined" : "replaced";
-  const cause = before === undefined ? arrival : (after?.state ?? "removed");
+  const isUndone = before?.state === "draining" && after?.state === "up";
+  const cause = before === undefined ? arrival : isUndone ? "undrained" : (after?.state ?? "removed");
   return [{ kind: "node", cause, node: record.name, zone: record.zone }];
+}
+
+/** Reports each draining node that the effects leave without replicas, or that has none when its drain begins. */
+function drainedFacts(state: ControlState, effects: readonly ControlEffect[]): readonly EventFacts[] {
+  const begun = effects.flatMap((effect) =>
+    effect.kind === "put" && effect.record === "node" && state.nodes.get(effect.value.number)?.state !== "draining"
+      ? effect.value
+      : [],
+  );
+  const changed = effects.filter((effect) => effect.record === "partition");
+  const draining = [...begun, ...(changed.length > 0 ? state.nodes.values() : [])].filter(
+    (node) => node.state === "draining" && node.retired !== true,
+  );
+  return draining.flatMap((node): readonly EventFacts[] => {
+    const isHeld = ({ voters, learners }: PartitionRecord): boolean =>
+      [...voters, ...learners].some((replica) => nodeOfReplica(replica) === node.number);
+    const held = state.groups().filter(isHeld);
+    const isLeft = ({ partition }: PartitionRecord): boolean =>
+      changed.some((effect) => Number(effect.id) === partition);
+    const isKept = changed.some(
+      (effect) => effect.kind === "put" && effect.record === "partition" && isHeld(effect.value),
+    );
+    const isEmptied = (held.length > 0 || begun.includes(node)) && held.every(isLeft) && !isKept;
+    return isEmptied ? [{ kind: "node", cause: "drained", node: node.name, zone: node.zone }] : [];
+  });
 }
 
 function partitionFacts(state: ControlState, before: PartitionRecord, after: PartitionRecord): readonly EventFacts[] {

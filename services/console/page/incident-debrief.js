@@ -1,5 +1,5 @@
-// The debrief of a mystery incident: the grade, the times, each fault, and the timeline. The page shows the latest one,
-// or the one in its link, #incident/ID, and lists all that the console keeps.
+// The debrief of a mystery incident: the grades, the times, each fault and action, and the timeline. The page shows the
+// latest one, or the one in its link, #incident/ID, and lists all that the console keeps.
 import { byId, element, patch } from "./dom.js";
 import { outcomes } from "./drill.js";
 import { currentRoute, linkTo } from "./route.js";
@@ -11,6 +11,7 @@ import { clockText } from "./words.js";
 /** @typedef {import("../src/incident/debrief-archive.ts").ListedDebrief} ListedDebrief */
 
 const toneByGrade = { correct: "good", wrong: "bad" };
+const toneByEffect = { helped: "good", harmed: "bad" };
 
 /** The latest response for a debrief that a link names. @type {{ id: string, view?: EndedView, error?: string }} */
 let linked = { id: "" };
@@ -57,12 +58,13 @@ function drawList(/** @type {ListedDebrief[]} */ debriefs) {
     element(
       "ul",
       {},
-      ...debriefs.map(({ id, began, name, seed, grade }) =>
+      ...debriefs.map(({ id, began, name, seed, grade, mitigation }) =>
         element(
           "li",
           { key: id },
           element("a", { href: linkTo("incident", id) }, `${name}, seed ${seed}`),
           element("span", { class: "quiet" }, ` ${new Date(began).toLocaleString("en-GB")} · diagnosis: ${grade}`),
+          mitigation && element("span", { class: "quiet" }, ` · mitigation: ${mitigation}`),
         ),
       ),
     ),
@@ -72,17 +74,28 @@ function drawList(/** @type {ListedDebrief[]} */ debriefs) {
 /** @param {EndedView} view */
 function debriefParts({ id, state, debrief, report }) {
   const { name, description, seed, grade, check, notes, times, faults, timeline } = debrief;
+  const { mitigation, actions = [], phases = [] } = debrief;
   const summary = element(
     "div",
     {},
     element("h2", {}, `Debrief: ${name}, seed ${seed}`),
     element("p", { id: "incident-grade", class: toneByGrade[grade] ?? "warn", role: "status" }, `Diagnosis: ${grade}`),
+    mitigation &&
+      element(
+        "p",
+        { id: "incident-mitigation", class: toneByEffect[mitigation] ?? "quiet" },
+        `Mitigation: ${mitigation}`,
+      ),
     element("p", { id: "incident-check", class: outcomes[check.outcome ?? "none"].tone, role: "status" }, check.text),
     ...[description, ...notes].map((text) => element("p", {}, text)),
     element("dl", {}, ...times.flatMap(({ label, text }) => [element("dt", {}, label), element("dd", {}, text)])),
     ...faults.flatMap(({ title, sentences }) => [
       element("h3", {}, title),
       ...sentences.map((text) => element("p", {}, text)),
+    ]),
+    ...actions.flatMap(({ title, outcome, sentences }) => [
+      element("h3", {}, `${title}: `, element("span", { class: toneByEffect[outcome] ?? "quiet" }, outcome)),
+      element("p", {}, sentences.join(" ")),
     ]),
     state === "healing" ? element("p", { class: "warn" }, "The cluster is being healed and checked.") : null,
     element(
@@ -96,5 +109,15 @@ function debriefParts({ id, state, debrief, report }) {
   const entries = timeline.map(({ at, text }) =>
     element("li", {}, element("span", { class: "quiet" }, clockText(at)), " ", text),
   );
-  return [summary, element("div", {}, element("h3", {}, "Timeline"), element("ol", {}, ...entries))];
+  const phaseParts = [element("h3", {}, "Phases"), element("ol", {}, ...phases.map((text) => element("li", {}, text)))];
+  return [
+    summary,
+    element(
+      "div",
+      {},
+      ...(phases.length === 0 ? [] : phaseParts),
+      element("h3", {}, "Timeline"),
+      element("ol", {}, ...entries),
+    ),
+  ];
 }

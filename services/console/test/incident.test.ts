@@ -5,9 +5,9 @@ import { test } from "node:test";
 import type { DrillVerdict } from "@azimuth/drills/judge/drill-verdict.ts";
 import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
-import { causes, type CauseName } from "../src/incident/causes.ts";
+import { judgeActions } from "../src/incident/effects/action-effects.ts";
+import { causes } from "../src/incident/causes.ts";
 import { cleanUp } from "../src/incident/clean-up.ts";
-import { findRecovery, suits } from "../src/incident/client-impact.ts";
 import { buildDebrief, debriefMarkdown } from "../src/incident/debrief.ts";
 import { recordVerdict } from "../src/incident/drill-result.ts";
 import { drawnIncidents, drawnSeeds, drawSeed, incidentOf, withPlayed } from "../src/incident/draw.ts";
@@ -20,63 +20,19 @@ import type { Action, HiddenFault, IncidentRecord } from "../src/incident/incide
 import { runningView } from "../src/incident/incident-view.ts";
 import { placesOf } from "../src/incident/places.ts";
 import { planIncident, type IncidentPlan } from "../src/incident/plan-incident.ts";
+import { findRecovery as findJudgedRecovery } from "../src/incident/effects/recovery.ts";
+import { action, answer, fault, members, places, recordOf, slowed } from "./incident-records.ts";
 
-const members = (kind: string, length: number) =>
-  Array.from({ length }, (_, at) => ({ name: `${kind}-${at + 1}`, zone: `az-${(at % 3) + 1}`, http: "" }));
-const places = placesOf({ nodes: members("node", 6), routers: members("router", 3) });
 const folder = new URL("../../../drills/mystery/", import.meta.url);
 const builtIn = (file: string): string => readFileSync(new URL(file, folder), "utf8");
+
+const findRecovery = (record: IncidentRecord) => findJudgedRecovery(record, judgeActions(record));
 
 async function plan(text: string, seed = 1): Promise<IncidentPlan> {
   const file = await readIncidentFile(text);
   const planned = typeof file === "string" ? file : planIncident(file, { seed, places, hasBalancer: true });
   if (typeof planned === "string") throw new Error(planned);
   return planned;
-}
-
-const fault = (cause: CauseName, ...where: string[]): HiddenFault => ({
-  cause,
-  where,
-  sentence: "",
-  began: 20_000,
-  ended: null,
-});
-const answer = (cause: CauseName, ...where: string[]) => ({ cause, where, at: 50_000 });
-const action = (name: Action["name"], place: string | null, second: number): Action => ({
-  name,
-  place,
-  at: second * 1_000,
-  ended: second * 1_000 + 500,
-  error: null,
-});
-
-/** Returns a record of 120 s, in which attempts fail in the given ranges of seconds. */
-function recordOf(fields: Partial<IncidentRecord>, ...failing: (readonly [number, number])[]): IncidentRecord {
-  const seconds = Array.from({ length: 120 }, (_, at) => ({
-    from: at * 1_000,
-    attempts: 10,
-    totalMs: 100,
-    failed: failing.some(([from, to]) => at >= from && at < to) ? 2 : 0,
-  }));
-  return {
-    id: "",
-    name: "a",
-    description: "",
-    seed: 1,
-    places,
-    began: 0,
-    ended: 120_000,
-    isCleanedUp: true,
-    seconds,
-    notes: [],
-    faults: [],
-    declarations: [],
-    answers: [],
-    hints: [],
-    actions: [],
-    alerts: [],
-    ...fields,
-  };
 }
 
 test("seeds give every built-in incident, and all have the same load and begin after 10 to 30 s", async () => {
@@ -212,24 +168,15 @@ test("a mitigation gets no credit for what the cluster or the end of a fault did
     kind: "masked",
     at: 22_000,
   });
-  assert.equal(recovery([dead], action("restart", "node-2", 21), [20, 23]).kind, "masked");
+  assert.equal(recovery([dead], action("restart", "node-2", 21), [20, 23]).kind, "unexplained");
   assert.equal(recovery([dead], action("restart", "node-2", 60)).kind, "unaffected");
   assert.equal(recovery([dead, fault("dead", "node-3")], action("restart", "az-2", 60), [20, 64]).kind, "mitigated");
   assert.equal(recovery([{ ...dead, ended: 60_000 }], action("drain", "node-1", 30), [20, 70]).kind, "unexplained");
   assert.equal(recovery([errors], action("shift", "az-1", 60), [20, 120]).kind, "not recovered");
   assert.equal(recovery([{ ...errors, ended: 62_000 }], action("shift", "az-2", 60), [20, 62]).kind, "fault ended");
   assert.equal(recovery([errors], action("shift", "az-1", 60), [20, 62]).kind, "mitigated");
-  assert.equal(recovery([errors], action("restart", "node-1", 60), [20, 62]).kind, "unexplained");
+  assert.equal(recovery([errors], action("restart", "node-1", 60), [20, 50]).kind, "unexplained");
 });
-
-/** Gives the attempts in a range of seconds a mean latency. */
-function slowed(record: IncidentRecord, ms: number, from: number, to: number, every = 1): IncidentRecord {
-  const isSlow = (at: number): boolean => at >= from && at < to && (at - from) % every === 0;
-  return {
-    ...record,
-    seconds: record.seconds.map((each, at) => (isSlow(at) ? { ...each, totalMs: ms * each.attempts } : each)),
-  };
-}
 
 test("clients with a mean latency of seconds have not recovered, and were affected", () => {
   const paused = recordOf(
@@ -243,8 +190,8 @@ test("clients with a mean latency of seconds have not recovered, and were affect
   assert.deepEqual(findRecovery(slowed(lossy, 1_500, 50, 55)), { kind: "unexplained", at: 55_000 });
   assert.ok(
     buildDebrief(slowed(lossy, 1_500, 20, 120)).notes.includes(
-      "Before the fault, the clients' usual latency was 10 ms. From then until the end, no attempt failed, and the mean latency " +
-        "was 1500 ms. In the last 8 s, no attempt failed, and the mean latency was 1500 ms.",
+      "Before the fault, the clients' usual latency was 10 ms. From then until the end, none of 1000 attempts failed, " +
+        "and the mean latency was 1500 ms. In the last 8 s, none of 80 attempts failed, and the mean latency was 1500 ms.",
     ),
   );
   assert.deepEqual(
@@ -257,21 +204,18 @@ test("clients with a mean latency of seconds have not recovered, and were affect
   );
 });
 
-test("each remedy for faults in two zones gets a time, even if it is early or only some seconds are slow", () => {
+test("each remedy for faults in two zones gets a time, even if only some seconds are slow", () => {
   const faults = [fault("dead", "az-1"), fault("slow-disk", "node-2")];
   const recovery = (applied: Action, fields: Partial<IncidentRecord> = {}, ...failing: (readonly [number, number])[]) =>
     findRecovery(
       slowed(recordOf({ faults, actions: [applied], ...fields }, ...failing), 400, 20, applied.at / 1_000, 4),
     );
   assert.partialDeepStrictEqual(recovery(action("restart", "az-1", 60)), { kind: "mitigated", at: 60_000 });
-  assert.equal(recovery(action("restart", "az-1", 30)).kind, "mitigated");
+  assert.equal(recovery(action("restart", "az-1", 30)).kind, "unexplained", "the cluster may still be failing over");
   assert.partialDeepStrictEqual(recovery(action("drain", "node-2", 60), {}, [90, 91]), {
     kind: "mitigated",
     at: 60_000,
   });
-  assert.notEqual(recovery(action("restart", "node-2", 60)).kind, "mitigated");
-  const oneNodePerZone = placesOf({ nodes: members("node", 3), routers: [] });
-  assert.notEqual(recovery(action("drain", "node-2", 60), { places: oneNodePerZone }).kind, "mitigated");
 });
 
 test("clients who stay slow after a drain have not recovered while two zones have faults", () => {
@@ -294,9 +238,26 @@ test("a router neither impairs the replicas of its zone nor repairs them", () =>
   assert.equal(findRecovery(recordOf({ faults, actions: [action("restart", "node-2", 31)] }, [20, 29])).kind, "masked");
 });
 
-test("a debrief without a recovery names the failures that prevented it", () => {
+test("a debrief without a recovery names the failures or the latency that prevented it", () => {
   const record = slowed(recordOf({ faults: [fault("server-errors", "router-1")] }, [20, 115]), 200, 119, 120);
-  assert.match(debriefMarkdown(buildDebrief(record)), /had not recovered by the end \(190 of their attempts failed\)/);
+  assert.match(
+    debriefMarkdown(buildDebrief(record)),
+    /not recovered by the end: in the last 8 s, 6 of 80 attempts failed/,
+  );
+  const slow = slowed(
+    recordOf({ faults: [fault("slow-disk", "az-1"), fault("dead", "az-2")] }, [20, 21]),
+    600,
+    20,
+    120,
+  );
+  assert.match(
+    debriefMarkdown(buildDebrief(slow)),
+    /not recovered by the end: in the last 8 s, none of 80 attempts failed, and the mean latency was 600 ms\./,
+  );
+  assert.match(
+    debriefMarkdown(buildDebrief(slow)),
+    /\d s: 2 of their attempts failed, and the mean latency of the others was 601 ms/,
+  );
 });
 
 test("the times count from the fault, and ignore early guesses and unrelated alerts", () => {
@@ -363,7 +324,7 @@ test("the time to mitigate names failed attempts and later effects", () => {
   assert.match(debriefText(fields), /Clients were not affected, so they needed no mitigation.\n/);
 });
 
-test("the debrief names unsuitable mitigations, the origin of its times, and alerts with an older cause", () => {
+test("the debrief names the origin of its times, and alerts with an older cause", () => {
   const { notes, timeline } = buildDebrief(
     recordOf({
       faults: [{ ...fault("dead", "node-2"), ended: 61_000 }],
@@ -376,13 +337,7 @@ test("the debrief names unsuitable mitigations, the origin of its times, and ale
       })),
     }),
   );
-  assert.deepEqual(
-    [notes[0], notes.at(-1)],
-    [
-      'The mitigation "Restart node-1" was no remedy for any fault that was active then.',
-      "The times below count from the start of the fault.",
-    ],
-  );
+  assert.equal(notes.at(-1), "The times below count from the start of the fault.");
   assert.deepEqual(
     timeline.map(({ text }) => text).filter((text) => /^The (alert .* fired|fault)/.test(text)),
     [
@@ -427,31 +382,13 @@ test("a cluster that is too small for a mitigation says so, and what a larger on
   assert.deepEqual(unavailable, [["drain"], []]);
   assert.match(
     debriefText({ places: local, faults: [fault("packet-loss", "node-3")] }),
-    /this fault\. With a second.*drain would suit it\.\n/,
+    /offers\. With a second.*advises a drain\.\n/,
   );
   assert.match(
     debriefText({ places: local, faults: [fault("server-errors", "router-1")] }),
-    /this fault\. With a router in each zone/,
+    /offers\. With a router in each zone/,
   );
-  assert.match(debriefText({ faults: [fault("full-disk", "az-1")] }), /removes this fault\.\n/);
-});
-
-test("the debrief says that clients were served worse after a wrong action only if the attempts show it", () => {
-  const fields = { faults: [fault("dead", "node-2")], actions: [action("restart", "node-1", 50)] };
-  assert.match(
-    debriefText(fields, [50, 66]),
-    /worse right after it\. In the 8 s before it, no attempt failed.* 16 of 80 attempts failed/,
-  );
-  for (const failing of [
-    [20, 120],
-    [70, 80],
-    [50, 51],
-  ] as const)
-    assert.doesNotMatch(debriefText(fields, failing), /worse/);
-  assert.doesNotMatch(
-    debriefText({ ...fields, faults: [...fields.faults, { ...fault("hot-key"), began: 51_000 }] }, [51, 66]),
-    /worse/,
-  );
+  assert.match(debriefText({ faults: [fault("full-disk", "az-1")] }), /that this cluster offers\.\n/);
 });
 
 test("neither a slow start nor fast failures distort the debrief's latencies", () => {
@@ -539,25 +476,18 @@ test("the clean-up continues after a failure, and names all that remains", async
   );
 });
 
-test("the drain of a full disk is no remedy while another zone is down", () => {
-  const [full, drain] = [fault("full-disk", "node-2"), action("drain", "node-2", 60)];
-  const others = [
-    [fault("dead", "node-1")],
-    [fault("slow-disk", "az-1")],
-    [{ ...fault("hung", "az-1"), ended: 50_000 }],
-    [fault("hung", "az-1")],
-  ];
-  assert.deepEqual(
-    others.map((other) => suits(recordOf({ faults: [full, ...other] }), drain, full)),
-    [true, true, true, false],
+test("the advice puts the repair of a lost zone first, and claims no effect", () => {
+  const remedyBeside = (other: HiddenFault, ...actions: Action[]) =>
+    buildDebrief(recordOf({ faults: [fault("full-disk", "node-2"), other], actions })).faults[0]?.sentences.at(-1);
+  assert.equal(
+    remedyBeside(fault("hung", "az-1")),
+    'Remedy: the runbook advises "Drain node-2", after the repair of the other zone. ' +
+      'Nobody applied "Drain node-2", so its effect was not measured.',
   );
-  const debrief = debriefMarkdown(
-    buildDebrief(recordOf({ faults: [full, fault("hung", "az-1")], actions: [drain] }, [20, 120])),
-  );
-  assert.doesNotMatch(debrief, /which was suitable|drain would suit|"Drain node-2" would|no mitigation of/);
-  assert.match(debrief, /"Drain node-2" suits this fault, but only after the other zone has been repaired/);
-  assert.match(
-    debriefText({ faults: [fault("full-disk", "az-2"), fault("hung", "az-1")] }),
-    /no mitigation of this cluster/,
-  );
+  for (const other of [
+    fault("dead", "node-1"),
+    fault("slow-disk", "az-1"),
+    { ...fault("hung", "az-1"), began: 5_000, ended: 9_000 },
+  ])
+    assert.equal(remedyBeside(other, action("drain", "node-2", 60)), 'Remedy: the runbook advises "Drain node-2".');
 });

@@ -8,7 +8,7 @@ export interface KeptDebrief extends Pick<IncidentRecord, "id" | "began"> {
   readonly debrief: Debrief;
 }
 
-export type ListedDebrief = Pick<KeptDebrief, "id" | "began"> & Pick<Debrief, "name" | "seed" | "grade">;
+export type ListedDebrief = Pick<KeptDebrief, "id" | "began"> & Pick<Debrief, "name" | "seed" | "grade" | "mitigation">;
 
 export const debriefsMax = 100;
 

@@ -1,26 +1,25 @@
 // Builds the debrief of an incident from its record, for the page and as Markdown. Times count from the first fault.
 import { listText } from "@azimuth/foundation/text/words.ts";
+import { figuresOf } from "@azimuth/runs/measures/phases.ts";
 import { pendingMs } from "../signals/alert-rules.ts";
+import { hasEndedFault, judgeActions, type ActionEffect } from "./effects/action-effects.ts";
+import { adviceFor, isBesideLostZone, largerRemedies } from "./effects/advice.ts";
 import { causes } from "./causes.ts";
 import {
-  attemptsIn,
-  blocksDrain,
   calmMs,
   findEpisodes,
-  findRecovery,
-  findWorsening,
   meanLatencyMs,
   observedUntil,
-  suits,
+  slowLimitMs,
+  talliesIn,
   usualLatencyMs,
-  type Attempts,
   type Episode,
-  type Recovery,
 } from "./client-impact.ts";
-import { gradeAnswers, isCorrect, type Grade, type Mark } from "./grade.ts";
-import type { Action, Diagnosis, FiredAlert, HiddenFault, IncidentRecord } from "./incident-record.ts";
-import { mitigations } from "./mitigations.ts";
-import { everywhere, processesAt } from "./places.ts";
+import { actionText, effectSentences, figuresText, phaseSentences, secondsText } from "./effects/effect-wording.ts";
+import { gradeActions, gradeAnswers, isCorrect, type Grade, type Mark } from "./grade.ts";
+import type { Diagnosis, FiredAlert, HiddenFault, IncidentRecord } from "./incident-record.ts";
+import { processesAt } from "./places.ts";
+import { findRecovery, type Recovery } from "./effects/recovery.ts";
 
 export interface Debrief extends Pick<IncidentRecord, "name" | "description" | "seed"> {
   readonly grade: Grade["result"];
@@ -30,8 +29,17 @@ export interface Debrief extends Pick<IncidentRecord, "name" | "description" | "
   readonly notes: readonly string[];
   /** Each fault, with sentences on its diagnosis, its signal and its remedy. */
   readonly faults: readonly { readonly title: string; readonly sentences: readonly string[] }[];
+  /** The grade of the actions, each action, and a sentence on each phase. The debriefs of version 0.8 lack them. */
+  readonly mitigation?: ReturnType<typeof gradeActions> | undefined;
+  readonly actions?: readonly JudgedAction[];
+  readonly phases?: readonly string[];
   readonly times: readonly Time[];
   readonly timeline: readonly Entry[];
+}
+
+interface JudgedAction extends Pick<ActionEffect, "outcome"> {
+  readonly title: string;
+  readonly sentences: readonly string[];
 }
 
 interface Time {
@@ -55,7 +63,8 @@ export const checkTexts = {
 export function buildDebrief(record: IncidentRecord): Debrief {
   const { name, description, seed, faults } = record;
   const grade = gradeAnswers(record);
-  const recovery = findRecovery(record);
+  const effects = judgeActions(record);
+  const recovery = findRecovery(record, effects);
   const notes = faults.length === 0 ? ["The incident ended before its fault began."] : notesOf(record, grade);
   return {
     name,
@@ -74,6 +83,13 @@ export function buildDebrief(record: IncidentRecord): Debrief {
         remedyText(record, mark.fault),
       ],
     })),
+    mitigation: gradeActions(effects),
+    actions: effects.map((effect) => ({
+      title: actionText(effect.action),
+      outcome: effect.outcome,
+      sentences: effectSentences(effect),
+    })),
+    phases: phasesOf(record),
     times: faults.length === 0 ? [] : timesOf(record, grade, recovery),
     timeline: timelineOf(record),
   };
@@ -81,10 +97,6 @@ export function buildDebrief(record: IncidentRecord): Debrief {
 
 export function diagnosisText({ cause, where }: Diagnosis): string {
   return where.length === 0 ? causes[cause].label : `${causes[cause].label}: ${listText(where)}`;
-}
-
-export function actionText({ name, place }: Pick<Action, "name" | "place">): string {
-  return place === null ? mitigations[name].label : `${mitigations[name].label} ${place}`;
 }
 
 function checkOf({ check, isCleanedUp }: IncidentRecord): Debrief["check"] {
@@ -95,17 +107,8 @@ function checkOf({ check, isCleanedUp }: IncidentRecord): Debrief["check"] {
 }
 
 function notesOf(record: IncidentRecord, { surplus }: Grade): readonly string[] {
-  const { actions, faults } = record;
-  const unsuitable = actions.filter(
-    (action) => action.error === null && !faults.some((fault) => suits(record, action, fault)),
-  );
   return [
     ...surplus.map((answer) => `The answer "${diagnosisText(answer)}" matches no fault.`),
-    ...unsuitable.map(
-      (action) =>
-        `The mitigation "${actionText(action)}" was no remedy for any fault that was active then.` +
-        worseningText(record, action),
-    ),
     ...outageNotes(record),
     ...latencyNotes(record),
     `The times below count from the start of ${firstFaultText(record)}.`,
@@ -120,13 +123,13 @@ function firstFaultText({ faults }: IncidentRecord): string {
   return faults.length === 1 ? "the fault" : "the first fault";
 }
 
-function worseningText(record: IncidentRecord, action: Action): string {
-  const { before, after } = findWorsening(record, action) ?? {};
-  if (before === undefined || after === undefined) return "";
-  return (
-    ` Clients were served worse right after it. In the ${secondsText(calmMs)} before it, ` +
-    `${attemptsText(before)}. Just after it, ${attemptsText(after)}.`
-  );
+function phasesOf(record: IncidentRecord): readonly string[] {
+  const steps = record.faults.map((fault) => ({
+    description: diagnosisText(fault),
+    began: fault.began,
+    ended: endOf(record, fault),
+  }));
+  return steps.length === 0 ? [] : phaseSentences(record, steps, onsetOf(record));
 }
 
 function outageNotes(record: IncidentRecord): readonly string[] {
@@ -146,20 +149,13 @@ function outageNotes(record: IncidentRecord): readonly string[] {
 function latencyNotes(record: IncidentRecord): readonly string[] {
   const [onset, end] = [onsetOf(record), observedUntil(record)];
   const usualMs = usualLatencyMs(record.seconds, onset);
-  const since = attemptsIn(record.seconds, onset, end);
-  const last = attemptsIn(record.seconds, end - calmMs, end);
-  if (usualMs === undefined || since.attempts === 0 || last.attempts === 0) return [];
+  const since = figuresOf(talliesIn(record.seconds, onset, end));
+  const last = figuresOf(talliesIn(record.seconds, end - calmMs, end));
+  if (usualMs === undefined || since.requests === 0 || last.requests === 0) return [];
   return [
     `Before ${firstFaultText(record)}, the clients' usual latency was ${Math.round(usualMs)} ms. ` +
-      `From then until the end, ${attemptsText(since)}. In the last ${secondsText(calmMs)}, ${attemptsText(last)}.`,
+      `From then until the end, ${figuresText(since)}. In the last ${secondsText(calmMs)}, ${figuresText(last)}.`,
   ];
-}
-
-/** Failures can be fast, so a mean that included them could suggest that a fault helped. */
-function attemptsText({ attempts, failed, successMs }: Attempts): string {
-  if (failed === 0) return `no attempt failed, and the mean latency was ${Math.round(successMs ?? 0)} ms`;
-  const others = successMs === undefined ? "" : `, and the others took ${Math.round(successMs)} ms on average`;
-  return `${failed} of ${attempts} attempts failed${others}`;
 }
 
 function markText({ fault, answer, hasKind, hasPlace }: Mark): string {
@@ -197,49 +193,25 @@ function alertOf({ alerts, places }: IncidentRecord, { cause, where, began }: Hi
   );
 }
 
+/** Names what the runbook advises. Only the judgment of an action says what it did. */
 function remedyText(record: IncidentRecord, fault: HiddenFault): string {
-  const applied = record.actions
-    .filter((action) => suits(record, action, fault))
-    .map((action) => `"${actionText(action)}" ${delayText(action.at, fault)}`);
-  if (applied.length > 0) return `Remedy: you applied ${listText(applied)}, which was suitable.`;
-  const remedies = causes[fault.cause].mitigations.flatMap((name): readonly Action[] => {
-    const kinds: readonly string[] = mitigations[name].at;
-    const names = record.places.filter(({ kind }) => kinds.includes(kind)).map((place) => place.name);
-    const own = names.filter((place) => fault.where.includes(place));
-    const actions = (kinds.length === 0 ? [null] : [...own, ...names]).map((place) => ({
-      name,
-      place,
-      at: fault.began,
-      ended: null,
-      error: null,
-    }));
-    return actions.filter((action) => suits(record, action, fault)).slice(0, 1);
-  });
-  if (remedies.length === 0) {
-    const drain = { name: "drain", place: fault.where[0] ?? "", at: fault.began, ended: null, error: null } as const;
-    if (blocksDrain(record, fault, fault.began) && suits({ ...record, faults: [fault] }, drain, fault)) {
-      return `Remedy: "${actionText(drain)}" suits this fault, but only after the other zone has been repaired.`;
-    }
-    return ["Remedy: no mitigation of this cluster removes this fault.", ...largerRemedies(record, fault)].join(" ");
+  const advice = adviceFor(record, fault);
+  if (advice.length === 0) {
+    return [
+      "Remedy: the runbook advises no mitigation that this cluster offers.",
+      ...largerRemedies(record, fault),
+    ].join(" ");
   }
-  return `Remedy: ${remedies.map((action) => `"${actionText(action)}"`).join(" or ")} would have suited this fault.`;
-}
-
-/** Names the mitigations that only the size of the cluster rules out. */
-function largerRemedies(record: IncidentRecord, fault: HiddenFault): readonly string[] {
-  const [{ places }, { cause, where }] = [record, fault];
-  const { scope, mitigations: names } = causes[cause];
-  const isAtNode = places.some(({ name, kind }) => kind === "node" && where.includes(name));
-  const canDrain = names.includes("drain") && isAtNode && !blocksDrain(record, fault, fault.began);
-  const canShift =
-    names.includes("shift") &&
-    (scope === "routers" || !isAtNode) &&
-    !where.includes(everywhere) &&
-    places.every(({ kind, zone }) => kind !== "router" || zone === null);
-  return [
-    ...(canDrain ? ["With a second healthy node in the zone, as in Docker Compose, a drain would suit it."] : []),
-    ...(canShift ? ["With a router in each zone, as in Docker Compose, a shift of traffic would suit it."] : []),
-  ];
+  const quoted = (actions: typeof advice) => actions.map((action) => `"${actionText(action)}"`);
+  const isSecond = advice.some(({ name }) => name !== "restart") && isBesideLostZone(record, fault);
+  const order = isSecond ? ", after the repair of the other zone" : "";
+  const untried = advice.filter(
+    ({ name, place }) => !record.actions.some((each) => each.name === name && each.place === place),
+  );
+  return (
+    `Remedy: the runbook advises ${quoted(advice).join(" or ")}${order}.` +
+    (untried.length === 0 ? "" : ` Nobody applied ${quoted(untried).join(" or ")}, so its effect was not measured.`)
+  );
 }
 
 function timesOf(record: IncidentRecord, { marks }: Grade, recovery: Recovery): readonly Time[] {
@@ -294,11 +266,31 @@ function lengthText(episodes: readonly Episode[]): string {
   );
 }
 
-function effectText({ seconds }: IncidentRecord, episodes: readonly Episode[]): string {
-  const failed = episodes.reduce((sum, episode) => sum + episode.failed, 0);
-  if (failed > 0) return `${failed} of their attempts failed`;
-  const ms = Math.max(...episodes.map(({ from, to }) => meanLatencyMs(seconds, from, to) ?? 0));
-  return `their mean latency ${episodes.length === 1 ? "was" : "reached"} ${Math.round(ms)} ms`;
+/** Names the failures, the latency, or both if each would have sufficed. */
+function effectText(record: IncidentRecord, periods: readonly Pick<Episode, "from" | "to">[]): string {
+  const { seconds } = record;
+  const figures = periods.map(({ from, to }) => figuresOf(talliesIn(seconds, from, to)));
+  const failed = figures.reduce((sum, each) => sum + each.failed, 0);
+  const verb = periods.length === 1 ? "was" : "reached";
+  if (failed === 0) {
+    const ms = Math.max(...periods.map(({ from, to }) => meanLatencyMs(seconds, from, to) ?? 0));
+    return `their mean latency ${verb} ${Math.round(ms)} ms`;
+  }
+  const ms = Math.max(...figures.map(({ meanMs }) => meanMs ?? 0));
+  const isSlow = ms > slowLimitMs(seconds, onsetOf(record));
+  const latency = isSlow ? `, and the mean latency of the others ${verb} ${Math.round(ms)} ms` : "";
+  return `${failed} of their attempts failed${latency}`;
+}
+
+/** Describes only the last seconds, because an earlier failure did not prevent the recovery. */
+function lastEffectText(record: IncidentRecord): string {
+  const to = observedUntil(record);
+  const last = talliesIn(record.seconds, to - calmMs, to);
+  const figures = figuresOf(last);
+  const peakMs = Math.max(...last.map((second) => figuresOf([second]).meanMs ?? 0));
+  const isHidden = figures.failed === 0 && (figures.meanMs ?? 0) <= slowLimitMs(record.seconds, onsetOf(record));
+  const peak = isHidden && last.length > 0 ? `, but ${Math.round(peakMs)} ms in one second` : "";
+  return `in the last ${secondsText(calmMs)}, ${figuresText(figures)}${peak}`;
 }
 
 function recoveryText(record: IncidentRecord, recovery: Recovery, onset: number): string {
@@ -306,9 +298,8 @@ function recoveryText(record: IncidentRecord, recovery: Recovery, onset: number)
   if (!("at" in recovery)) {
     if (recovery.kind === "unknown") return "The incident ended too soon to show the effect on clients.";
     if (recovery.kind === "not recovered") {
-      const latest = episodes.filter(({ to }) => observedUntil(record) - to < calmMs);
       return (
-        `Clients had not recovered by the end (${effectText(record, latest)}). ` +
+        `Clients had not recovered by the end: ${lastEffectText(record)}. ` +
         `A recovery needs ${secondsText(calmMs)} without failed or slow attempts.`
       );
     }
@@ -329,7 +320,7 @@ function recoveryText(record: IncidentRecord, recovery: Recovery, onset: number)
     case "fault ended":
       return `${recovered}, at about the time when a fault ended.`;
     case "unexplained":
-      return `${recovered}, but no recorded mitigation explains the recovery.`;
+      return `${recovered}, but the measurements do not show that a mitigation was the reason.`;
   }
 }
 
@@ -365,7 +356,7 @@ function endOf(record: IncidentRecord, fault: HiddenFault): number | null {
   const { ended } = fault;
   if (ended === null) return null;
   const restart = record.actions.findLast(
-    (action) => action.name === "restart" && suits(record, action, fault) && ended <= (action.ended ?? Infinity),
+    (action) => action.name === "restart" && hasEndedFault(record, action, fault),
   );
   return restart === undefined ? ended : restart.ended;
 }
@@ -392,20 +383,18 @@ function timelineOf(record: IncidentRecord): readonly Entry[] {
   for (const { at, text } of record.hints) add(at, `Hint: ${text}`);
   for (const answer of record.answers) add(answer.at, `A participant answered "${diagnosisText(answer)}".`);
   for (const action of record.actions) {
-    add(action.at, `Mitigation: ${actionText(action)}.${action.error === null ? "" : ` It failed: ${action.error}`}`);
+    const error = action.error === null ? "" : ` It ${action.isRefused ? "was refused" : "failed"}: ${action.error}`;
+    add(action.at, `Mitigation: ${actionText(action)}.${error}`);
+    add(action.resumed ?? null, `"${actionText(action)}" stopped waiting.`);
   }
   for (const fault of record.faults) add(endOf(record, fault), `The fault "${diagnosisText(fault)}" ended.`);
   add(record.ended, "The incident ended.");
   return entries.toSorted((one, other) => one.at - other.at);
 }
 
-function secondsText(ms: number): string {
-  const seconds = Math.round(ms / 1_000);
-  return seconds < 120 ? `${seconds} s` : `${Math.floor(seconds / 60)} min ${seconds % 60} s`;
-}
-
 export function debriefMarkdown(debrief: Debrief): string {
   const { name, description, seed, grade, check, notes, faults, times, timeline } = debrief;
+  const { mitigation, actions = [], phases = [] } = debrief;
   const escape = (text: string): string => text.replaceAll(/[\\`*_[\]<>|&#]/g, "\\$&").replaceAll(/\s+/g, " ");
   const list = (lines: readonly string[]): string => lines.map((line) => `- ${escape(line)}`).join("\n");
   const blocks = [
@@ -413,8 +402,14 @@ export function debriefMarkdown(debrief: Debrief): string {
     escape(description),
     escape(check.text),
     ...notes.map(escape),
-    list([`Diagnosis: ${grade}`, ...times.map(({ label, text }) => `${label}: ${text}`)]),
+    list([
+      `Diagnosis: ${grade}`,
+      ...(mitigation === undefined ? [] : [`Mitigation: ${mitigation}`]),
+      ...times.map(({ label, text }) => `${label}: ${text}`),
+    ]),
     ...faults.flatMap(({ title, sentences }) => [`## ${escape(title)}`, list(sentences)]),
+    ...actions.flatMap(({ title, outcome, sentences }) => [`## ${escape(title)}: ${outcome}`, list(sentences)]),
+    ...(phases.length === 0 ? [] : ["## Phases", list(phases)]),
     "## Timeline",
     list(timeline.map(({ at, text }) => `${new Date(at).toISOString().slice(0, 19)}Z ${text}`)),
   ];

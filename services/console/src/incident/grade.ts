@@ -1,5 +1,6 @@
-// Grades the answers of an incident against the steps that began. Places are compared as sets of processes, so the
-// zone of a router stands for that router.
+// Grades the answers of an incident against the steps that began, and its actions by their measured effects. Places are
+// compared as sets of processes, so the zone of a router stands for that router.
+import { judgmentOf, type ActionEffect, type Judgment } from "./effects/action-effects.ts";
 import { causes, type CauseName } from "./causes.ts";
 import type { Answer, Diagnosis, HiddenFault, IncidentRecord } from "./incident-record.ts";
 import { processesAt, type Place } from "./places.ts";
@@ -49,6 +50,13 @@ export function gradeAnswers(record: Pick<IncidentRecord, "faults" | "answers" |
   );
   const surplus = others.filter((answer) => !marks.some((mark) => mark.answer === answer));
   return { result: resultOf(marks, surplus), marks, surplus };
+}
+
+/** Any harm decides the grade. Actions that overlapped count with their joint effect. */
+export function gradeActions(effects: readonly ActionEffect[]): Judgment | "none applied" {
+  const judgments = effects.flatMap(({ measured }) => (measured === undefined ? [] : judgmentOf(measured)));
+  const order = ["harmed", "helped", "cannot tell", "no measurable effect"] as const;
+  return order.find((judgment) => judgments.includes(judgment)) ?? "none applied";
 }
 
 /** Answers that name all processes of a fault one by one count as one answer. */

@@ -81,7 +81,14 @@ export class IncidentManager {
   /** The kept debriefs, newest first. */
   get debriefs(): readonly ListedDebrief[] {
     return this.#debriefs.entries
-      .map(({ id, began, debrief: { name, seed, grade } }) => ({ id, began, name, seed, grade }))
+      .map(({ id, began, debrief: { name, seed, grade, mitigation } }) => ({
+        id,
+        began,
+        name,
+        seed,
+        grade,
+        mitigation,
+      }))
       .reverse();
   }
 

@@ -58,6 +58,13 @@ export interface Action {
   /** Null while it is in progress. */
   ended: number | null;
   error: string | null;
+  /** Present if the error is the cluster's refusal, so that nothing was done. */
+  isRefused?: true;
+  /** The reason why a drain is waiting now. */
+  waitsFor?: string | undefined;
+  /** When a drain that had waited went on, and when a drain was last seen to move replicas. */
+  resumed?: number;
+  movedUntil?: number;
 }
 
 export interface FiredAlert {

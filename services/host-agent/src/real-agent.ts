@@ -1,6 +1,6 @@
 // Starts a host agent with its HTTP server and its reservations of ports, and then its processes. The agent's own
 // process (main.ts) and the single-process cluster both use it. The agent also rotates the log files of its manifest.
-import { maybeRotateLog } from "@azimuth/foundation/logging/real-log-rotation.ts";
+import { maybeRotateLog, neglectedLogBytes } from "@azimuth/foundation/logging/real-log-rotation.ts";
 import type { ProcessScope } from "@azimuth/foundation/scope/process-scope.ts";
 import { checkTlsFolder } from "@azimuth/foundation/tls/real-certificates.ts";
 import type { Login } from "@azimuth/foundation/tls/real-login.ts";
@@ -97,5 +97,7 @@ export async function startAgent(
 }
 
 function rotateLogs(manifest: Manifest): void {
-  for (const { logFile } of [manifest, ...manifest.processes]) if (logFile !== undefined) maybeRotateLog(logFile);
+  if (manifest.logFile !== undefined) maybeRotateLog(manifest.logFile);
+  for (const { logFile } of manifest.processes)
+    if (logFile !== undefined) maybeRotateLog(logFile, 0, neglectedLogBytes);
 }

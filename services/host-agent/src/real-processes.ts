@@ -6,6 +6,7 @@ import { spawn, type ChildProcess } from "node:child_process";
 import { closeSync, fstatSync, openSync, readSync, rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { openPrivateLog } from "@azimuth/foundation/logging/real-log-output.ts";
+import { outputFileVariable } from "@azimuth/foundation/logging/real-log-rotation.ts";
 import { makeFolders } from "@azimuth/foundation/real-folders.ts";
 import { outputTailBytesMax, lastErrorLineIn } from "./last-stderr-line.ts";
 import type { ProcessExit, Processes, ProcessHandle, ProcessSpec } from "./processes.ts";
@@ -51,7 +52,7 @@ function spawnChild(spec: ProcessSpec): Child {
     const { size } = fstatSync(output);
     const child = spawn(spec.command, [...spec.arguments], {
       stdio: ["ignore", output, output],
-      env,
+      env: { ...env, [outputFileVariable]: logFile },
       windowsHide: true,
     });
     return { process: child, lastErrorLine: async () => lastErrorLineIn(readEnd(logFile, size)) };

@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test, type TestContext } from "node:test";
 import { silentLogger } from "@azimuth/foundation/logger.ts";
+import { maybeRotateLog, neglectedLogBytes, rotatedLog } from "@azimuth/foundation/logging/real-log-rotation.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import { startHttpServer } from "@azimuth/operator/http-server.ts";
 import { until } from "../../../test/wait.ts";
@@ -181,4 +182,26 @@ test("a process that exited unexpectedly is reported with the error that ended i
     1,
     "without a log it complains where the agent does",
   );
+});
+
+test("a process rotates its own log before the agent would, and loses no line", async (context) => {
+  const directory = mkdtempSync(join(tmpdir(), "azimuth-agent-"));
+  context.after(() => rmSync(directory, { recursive: true }));
+  const [logFile, lines] = [join(directory, "busy.log"), 150_000];
+  const output = import.meta.resolve("@azimuth/foundation/logging/real-log-output.ts");
+  const busy = `
+    const { write } = (await import(${JSON.stringify(output)})).createStandardOutput();
+    for (let line = 0; line < ${lines}; line++) write(String(line).padEnd(99) + "\\n");
+  `;
+  const spec = { name: "busy", zone: null, kind: "dummy", command: process.execPath, logFile };
+  let code: number | null | undefined;
+  createRealProcesses().start(
+    { ...spec, arguments: ["--input-type=module", "-e", busy] },
+    (exit) => (code = exit.code),
+  );
+  await until("it has exited", () => (maybeRotateLog(logFile, 0, neglectedLogBytes), code !== undefined));
+  const [older = "", newer = ""] = [rotatedLog(logFile), logFile].map((path) => readFileSync(path, "utf8"));
+  const numbers = (older + newer).trimEnd().split("\n").map(Number);
+  assert.deepEqual([code, numbers.length, numbers.every((number, at) => number === at)], [0, lines, true]);
+  assert.ok(older.length < neglectedLogBytes);
 });

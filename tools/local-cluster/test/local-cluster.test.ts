@@ -19,10 +19,9 @@ import fs, {
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { test, type TestContext } from "node:test";
-import { logBytesMax } from "@azimuth/foundation/logging/real-log-rotation.ts";
-import { createFetchJson } from "@azimuth/operator/http-client.ts";
+import { logBytesMax, neglectedLogBytes } from "@azimuth/foundation/logging/real-log-rotation.ts";
 import { until } from "../../../test/wait.ts";
-import { agentReport } from "../src/local-agent.ts";
+import { agentReport, fetchJsonOf } from "../src/local-agent.ts";
 import { killLocalCluster, startLocalCluster, stopLocalCluster } from "../src/local-cluster.ts";
 import { credentialsFile, readCredentials, readLocalCluster, writeLocalCluster } from "../src/local-files.ts";
 
@@ -81,7 +80,7 @@ test("a cluster is started once, found again, broken, repaired and stopped", asy
   assert.match(unknown.stderr, /no node or zone az-7; there are az-1, az-2, az-3, node-1/);
 
   assert.equal((await stopLocalCluster(directory))?.length, 5);
-  assert.equal(await agentReport(createFetchJson(), first.cluster), undefined);
+  assert.equal(await agentReport(fetchJsonOf(options.directory), first.cluster), undefined);
   assert.equal(await stopLocalCluster(directory), undefined);
   assert.match(azimuth(directory, "status").stderr, /is not running/);
 
@@ -120,7 +119,7 @@ test("the agent rotates every log while the cluster runs, including its own", as
   await startLocalCluster(options);
   const logs = readdirSync(join(options.directory, "logs")).map((name) => join(options.directory, "logs", name));
   assert.equal(logs.length, 6);
-  for (const log of logs) appendFileSync(log, "x".repeat(logBytesMax));
+  for (const log of logs) appendFileSync(log, "x".repeat(neglectedLogBytes));
   await until("all logs are rotated", () => logs.every((log) => statSync(log).size < logBytesMax));
   for (const log of logs) assert.ok(statSync(`${log}.1`).size >= logBytesMax, log);
 });
@@ -130,7 +129,7 @@ for (const version of ["this", "an older"]) {
     const options = setUp(context);
     const { cluster } = await startLocalCluster({ ...options, accountId: "123456789012" });
     if (version !== "this") writeFileSync(join(options.directory, "cluster.json"), JSON.stringify(cluster));
-    const processes = async () => (await agentReport(createFetchJson(), cluster))?.processes;
+    const processes = async () => (await agentReport(fetchJsonOf(options.directory), cluster))?.processes;
     const before = await processes();
     const { directory } = setUp(context);
     const copy = (): void => cpSync(options.directory, directory, { recursive: true });
@@ -176,11 +175,11 @@ const linuxOnly = { skip: process.platform === "linux" ? false : "reads /proc" }
 test("the orphans of a killed agent are killed by the next start", linuxOnly, async (context) => {
   const options = setUp(context);
   const first = await startLocalCluster(options);
-  const report = await agentReport(createFetchJson(), first.cluster);
+  const report = await agentReport(fetchJsonOf(options.directory), first.cluster);
   const nodePid = report?.processes[0]?.pid ?? 0;
   const agentPid = Number(readFileSync(`/proc/${nodePid}/stat`, "utf8").split(") ")[1]?.split(" ")[1]);
   process.kill(agentPid, "SIGKILL");
-  const fetchJson = createFetchJson();
+  const fetchJson = fetchJsonOf(options.directory);
   await until("the agent has ended", async () => (await agentReport(fetchJson, first.cluster)) === undefined);
   const second = await startLocalCluster(options);
   assert.deepEqual(second.killedOrphans.toSorted(), ["console", "node-1", "node-2", "node-3", "router-1"]);
@@ -196,7 +195,7 @@ test("a start keeps the injected faults that do not affect clients, and writes t
   const second = await startLocalCluster(options);
   assert.deepEqual([second.alreadyRan, second.repaired], [true, ["router-1"]]);
   assert.deepEqual(readCredentials(directory), first.credentials);
-  const report = await agentReport(createFetchJson(), first.cluster);
+  const report = await agentReport(fetchJsonOf(options.directory), first.cluster);
   const states = report?.processes.map(({ name, state }) => `${name} ${state}`);
   assert.deepEqual(states, [
     "node-1 running",
@@ -220,7 +219,9 @@ test("a start reports a full disk, and restarts everything once there is space",
   const full = join(options.sources, "services", "storage-node", "src", "full");
   const { cluster } = await startLocalCluster(options);
   const nodes = async () =>
-    (await agentReport(createFetchJson(), cluster))?.processes.filter(({ kind }) => kind === "storage-node") ?? [];
+    (await agentReport(fetchJsonOf(options.directory), cluster))?.processes.filter(
+      ({ kind }) => kind === "storage-node",
+    ) ?? [];
   writeFileSync(full, "");
   for (const { pid } of await nodes()) process.kill(pid ?? 0, "SIGKILL");
   await until(
@@ -236,7 +237,7 @@ test("a start reports a full disk, and restarts everything once there is space",
   await startLocalCluster(options);
   const after = readLocalCluster(options.directory);
   assert.ok(after !== undefined);
-  const report = await agentReport(createFetchJson(), after);
+  const report = await agentReport(fetchJsonOf(options.directory), after);
   assert.deepEqual(
     report?.processes.map(({ state }) => state),
     Array.from({ length: 5 }, () => "running"),
@@ -266,7 +267,7 @@ test("a port that was lost between its choice and its use is replaced", async (c
   const { alreadyRan, cluster } = await startLocalCluster(options);
   assert.equal(alreadyRan, false);
   assert.equal(
-    (await agentReport(createFetchJson(), cluster))?.processes.every(({ state }) => state === "running"),
+    (await agentReport(fetchJsonOf(options.directory), cluster))?.processes.every(({ state }) => state === "running"),
     true,
   );
 });

@@ -4,7 +4,7 @@
 import { chmodSync, closeSync, fstatSync, lstatSync, openSync, writeSync } from "node:fs";
 import { dirname } from "node:path";
 import { makeFolders } from "../real-folders.ts";
-import { maybeRotateLog, rotatedLog } from "./real-log-rotation.ts";
+import { maybeRotateLog, outputFileVariable, rotatedLog } from "./real-log-rotation.ts";
 
 type Write = (text: string, done: (error?: Error | null) => void) => void;
 
@@ -33,7 +33,10 @@ export function createStandardOutput(): LogOutput {
   const ignore = (): void => undefined;
   // A fatal error is written to stderr too, and the process exits even if that fails.
   process.stderr.on("error", ignore);
-  if (isFile(1)) return createLogOutput(writerTo(1));
+  if (isFile(1)) {
+    const [output, path] = [createLogOutput(writerTo(1)), process.env[outputFileVariable]];
+    return path !== undefined && isFile(1, path) ? rotating(output, path) : output;
+  }
   process.stdout.on("error", ignore);
   return createLogOutput((text, done) => void process.stdout.write(text, done));
 }
@@ -56,9 +59,9 @@ export function openPrivateLog(path: string): number {
   return descriptor;
 }
 
-/** Appends to the private log at `path`. */
+/** Appends to the private log at `path`, and rotates it. */
 export function createFileOutput(path: string): FileOutput {
-  return outputTo(openPrivateLog(path));
+  return rotating(outputTo(openPrivateLog(path)), path);
 }
 
 function outputTo(descriptor: number): FileOutput {
@@ -78,14 +81,17 @@ function outputTo(descriptor: number): FileOutput {
 /** The characters between two checks of a file's size. */
 const checkEveryLength = 64 * 1024;
 
-/** Appends to a file that no host agent rotates, and rotates it. A log collector of another user may read it. */
+/** Appends to a file that a log collector of another user may read, and rotates it. */
 export function createRotatingOutput(path: string): FileOutput {
   makeFolders(dirname(path));
-  const output = outputTo(openSync(path, "a"));
+  return rotating(outputTo(openSync(path, "a")), path);
+}
+
+function rotating<Output extends LogOutput>(output: Output, path: string): Output {
   let uncheckedLength = Infinity;
   return {
-    close: output.close,
-    write(lines) {
+    ...output,
+    write(lines: string) {
       if ((uncheckedLength += lines.length) >= checkEveryLength) {
         uncheckedLength = 0;
         maybeRotateLog(path);
@@ -119,9 +125,11 @@ function lostLines(lines: number, reason: string): string {
   return `${JSON.stringify({ timestamp, level: "warn", message: "log lines were lost", lines, reason })}\n`;
 }
 
-function isFile(descriptor: number): boolean {
+/** Returns whether the descriptor is that of a regular file, and of the one at `path` if that is given. */
+function isFile(descriptor: number, path?: string): boolean {
   try {
-    return fstatSync(descriptor).isFile();
+    const open = fstatSync(descriptor);
+    return open.isFile() && (path === undefined || lstatSync(path).ino === open.ino);
   } catch {
     return false;
   }

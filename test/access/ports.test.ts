@@ -17,6 +17,7 @@ import { startLocalCluster, stopLocalCluster } from "@azimuth/local-cluster/loca
 import { readCredentials, readLocalCluster, tlsFolder } from "@azimuth/local-cluster/local-files.ts";
 import { issuedCertificates } from "@azimuth/foundation/tls/real-certificates.ts";
 import { authorityFile } from "@azimuth/foundation/tls/real-tls-folder.ts";
+import { fetchAsOwner } from "../owner-fetch.ts";
 import { needsBrowser, openBrowser } from "../../services/console/test/browser.ts";
 import { freePorts, startChild, untilReady } from "../../scripts/bench/processes.ts";
 import { hangMs } from "../wait.ts";
@@ -175,7 +176,10 @@ test("after the root key was replaced the old one is refused, and the commands a
   const trail = await azimuth("trail", "--json");
   assert.ok(trail.includes("ReplaceRootKey") && !trail.includes(secretAccessKey));
   const body = JSON.stringify({ operation: "ListTables", input: {} });
-  assert.equal((await fetch(`${cluster.console}/api/requests`, { method: "POST", headers: json, body })).status, 200);
+  assert.equal(
+    (await fetchAsOwner(directory, `${cluster.console}/api/requests`, { method: "POST", headers: json, body })).status,
+    200,
+  );
 });
 
 test("the strict setting is remembered, and then only the endpoint answers without a certificate or a login", async () => {

@@ -19,6 +19,7 @@ import { root } from "@azimuth/local-cluster/installation.ts";
 import { startLocalCluster, stopLocalCluster } from "@azimuth/local-cluster/local-cluster.ts";
 import { readCredentials, readLocalCluster } from "@azimuth/local-cluster/local-files.ts";
 import { routerPortsOf } from "@azimuth/local-cluster/local-plan.ts";
+import { fetchAsOwner } from "../owner-fetch.ts";
 import { freePorts } from "../../scripts/bench/processes.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "azimuth-test-"));
@@ -171,7 +172,9 @@ test("the console and the commands are served, the commands also while the first
     headers: { "content-type": "application/json" },
     body: '{"operation":"ListTables","input":{}}',
   };
-  const answers = await Promise.all([1, 2, 3, 4].map(() => fetch(`${cluster.console}/api/requests`, asked)));
+  const answers = await Promise.all(
+    [1, 2, 3, 4].map(() => fetchAsOwner(directory, `${cluster.console}/api/requests`, asked)),
+  );
   assert.deepEqual(
     answers.map(({ status }) => status),
     [200, 200, 200, 200],

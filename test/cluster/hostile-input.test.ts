@@ -10,6 +10,7 @@ import fc from "fast-check";
 import { GetItemCommand, PutItemCommand, type DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import { networkOf } from "@azimuth/rpc/network-route.ts";
+import { fetchAsOwner } from "../owner-fetch.ts";
 import { createSigner } from "../../scripts/bench/sign.ts";
 import { eventually, hangMs, until } from "../wait.ts";
 import { absurdRaft, absurdRequests } from "./absurd-messages.ts";
@@ -75,7 +76,7 @@ function put(item: number): Promise<unknown> {
 }
 
 async function runningPids(): Promise<Map<string, number>> {
-  const response = await fetch(`http://${cluster.cluster.agents[0]}/processes`);
+  const response = await fetchAsOwner(cluster.directory, `http://${cluster.cluster.agents[0]}/processes`);
   const { processes } = (await response.json()) as { processes: { name: string; pid: number | null; state: string }[] };
   return new Map(processes.map(({ name, pid, state }) => [name, state === "running" ? (pid ?? 0) : 0]));
 }

@@ -10,6 +10,7 @@ import { promisify } from "node:util";
 import { GetItemCommand, PutItemCommand } from "@aws-sdk/client-dynamodb";
 import { startLocalCluster, stopLocalCluster } from "@azimuth/local-cluster/local-cluster.ts";
 import { defaultAutoadminOptions } from "@azimuth/control-plane/autoadmin/observations.ts";
+import { fetchAsOwner } from "../owner-fetch.ts";
 import { createClient, createTable, Load } from "./load.ts";
 import { startTestCluster, type TestCluster } from "./test-cluster.ts";
 
@@ -49,7 +50,7 @@ function countMoves(): () => number {
   const timer = setInterval(
     () =>
       void (async () => {
-        const response = await fetch(`http://${cluster.cluster.routerHttp}/status`);
+        const response = await fetchAsOwner(cluster.directory, `http://${cluster.cluster.routerHttp}/status`);
         const { partitions } = (await response.json()) as {
           readonly partitions: readonly { readonly replacing?: object }[];
         };

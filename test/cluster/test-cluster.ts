@@ -3,12 +3,14 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { consoleLink } from "@azimuth/cli/cluster/console-access.ts";
+import { fetchJsonOf } from "@azimuth/local-cluster/local-agent.ts";
 import { startLocalCluster, stopLocalCluster } from "@azimuth/local-cluster/local-cluster.ts";
-import { createFetchJson } from "@azimuth/operator/http-client.ts";
 import type { ClusterOptions } from "@azimuth/operator/options.ts";
 import type { LocalCluster } from "@azimuth/local-cluster/local-plan.ts";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
+import { fetchAsOwner } from "../owner-fetch.ts";
 import { hangMs, until } from "../wait.ts";
 import { modeOptions } from "./cluster-mode.ts";
 import type { Endpoint } from "./load.ts";
@@ -29,6 +31,7 @@ interface RouterStatus {
 }
 
 export interface TestCluster {
+  /** The plan. Its `console` has the login on a system that needs one. */
   readonly cluster: LocalCluster;
   readonly directory: string;
   readonly endpoint: Endpoint;
@@ -52,19 +55,21 @@ export async function startTestCluster(options: ClusterOptions = {}): Promise<Te
   // With several partitions a table has leaders on all nodes, so that each test of a failure meets some.
   const several = { partitionsPerTable: 4 };
   const starting = startLocalCluster({ directory, freePorts: true, ...several, ...modeOptions(), ...options });
-  const { cluster, credentials } = await starting.catch(async (error: unknown) => {
+  const { cluster: plan, credentials } = await starting.catch(async (error: unknown) => {
     // What a start that took too long leaves running would slow down every test after it. The logs stay.
     await stopLocalCluster(directory);
     throw error;
   });
   if (credentials === undefined) throw new Error("the cluster has no credentials");
+  const cluster = { ...plan, console: consoleLink(plan, directory) };
   const nodes = cluster.nodes.map(({ name }) => name);
-  const [fetchJson, failureByNode] = [createFetchJson(), new Map<string, string>()];
+  const [fetchJson, failureByNode] = [fetchJsonOf(directory), new Map<string, string>()];
 
   async function act(action: SwitchAction, target: string): Promise<void> {
     // Who is on the other side of a cut is worked out by the console.
     const isOfNetwork = action === "cut" || action === "heal";
-    const response = await fetch(
+    const response = await fetchAsOwner(
+      directory,
       `${isOfNetwork ? `${cluster.console}/api` : `http://${cluster.agents[0]}`}/${action}`,
       {
         method: "POST",
@@ -89,7 +94,7 @@ export async function startTestCluster(options: ClusterOptions = {}): Promise<Te
   }
 
   async function voters(): Promise<readonly (readonly string[])[]> {
-    const map = (await (await fetch(`http://${cluster.routerHttp}/status`)).json()) as RouterStatus;
+    const map = (await (await fetchAsOwner(directory, `http://${cluster.routerHttp}/status`)).json()) as RouterStatus;
     const nameOf = (replica: number): string =>
       map.nodes.find(({ number }) => number === nodeOfReplica(replica))?.name ?? `${replica}`;
     return map.partitions

@@ -9,6 +9,7 @@ import type { ClusterHistory, ClusterNow } from "@azimuth/console/cluster-watch.
 import type { ListedDrill } from "@azimuth/console/drill-archive.ts";
 import { readLocalCluster } from "@azimuth/local-cluster/local-files.ts";
 import { startLocalCluster, stopLocalCluster } from "@azimuth/local-cluster/local-cluster.ts";
+import { fetchAsOwner } from "../owner-fetch.ts";
 import { modeOptions } from "../cluster/cluster-mode.ts";
 import { drillsToTry, runDrill, summaryOf } from "./drill-command.ts";
 
@@ -65,7 +66,8 @@ assertions: [recovery: 5s]
   assert.match(output, /the last call ended at/);
 });
 
-const askConsole = async (path: string) => (await fetch(new URL(path, readLocalCluster(data)?.console))).json();
+const fetchConsole = (path: string) => fetchAsOwner(data, `${readLocalCluster(data)?.console}${path}`);
+const askConsole = async (path: string) => (await fetchConsole(path)).json();
 
 test("the console's first visitor sees the five zone kills of a drill from the command line", async () => {
   const zones = ["az-1", "az-2", "az-3", "az-1", "az-2"];
@@ -119,6 +121,6 @@ test("the console lists the drills of the command line, and serves the same repo
       ["az-2 is killed for 0.3 s", "done"],
     ],
   );
-  const report = await fetch(new URL(`/api/drills/report/${last.id}`, readLocalCluster(data)?.console));
+  const report = await fetchConsole(`/api/drills/report/${last.id}`);
   assert.equal(await report.text(), readFileSync(join(folder, "drill-reports", "five.html"), "utf8"));
 });

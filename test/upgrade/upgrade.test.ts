@@ -13,6 +13,7 @@ import { parseCommandLine } from "@azimuth/cli/command-line.ts";
 import { startLocalCluster, stopLocalCluster } from "@azimuth/local-cluster/local-cluster.ts";
 import { nodeFlags } from "@azimuth/storage-node/arguments.ts";
 import { routerFlags } from "@azimuth/request-router/arguments.ts";
+import { fetchAsOwner } from "../owner-fetch.ts";
 import { eventually } from "../wait.ts";
 import { readAll } from "./content.ts";
 import { commands, metrics, processFlags, routes, startCommand } from "./interface.ts";
@@ -63,7 +64,7 @@ function has(value: unknown, path: string): boolean {
 test("every route responds with the members that it had", async () => {
   for (const [process, paths] of Object.entries(routes)) {
     for (const [path, members] of Object.entries(paths)) {
-      const response = await fetch(`${addresses[process as keyof typeof routes]}${path}`);
+      const response = await fetchAsOwner(directory, `${addresses[process as keyof typeof routes]}${path}`);
       assert.equal(response.status, 200, `${process} ${path}`);
       const body = (await response.json()) as unknown;
       assert.deepEqual(
@@ -77,7 +78,7 @@ test("every route responds with the members that it had", async () => {
 
 test("every metric is still exported", async () => {
   for (const [process, names] of Object.entries(metrics)) {
-    const text = await (await fetch(`${addresses[process as keyof typeof routes]}/metrics`)).text();
+    const text = await (await fetchAsOwner(directory, `${addresses[process as keyof typeof routes]}/metrics`)).text();
     const told = new Set(Array.from(text.matchAll(/^# TYPE (\S+)/gm), ([, name]) => name));
     assert.deepEqual(
       names.filter((name) => !told.has(name)),

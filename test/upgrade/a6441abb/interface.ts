@@ -2,6 +2,7 @@
 // routes, and its metrics. Each observation is a list of facts, and a later version must show all recorded facts.
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { fetchAsOwner } from "../../owner-fetch.ts";
 import type { Checkout } from "./checkout.ts";
 
 export type Observations = Record<string, readonly string[]>;
@@ -131,10 +132,10 @@ export async function observeRoutes(checkout: Checkout, paths = routes): Promise
   const observations: Observations = {};
   for (const [name, address] of Object.entries(addresses)) {
     for (const path of paths[name as keyof typeof routes]) {
-      const response = await fetch(`${address}${path}`);
+      const response = await fetchAsOwner(checkout.data, `${address}${path}`);
       observations[`${name} ${path}`] = [`status ${response.status}`, ...factsOf(await response.json())];
     }
-    const metrics = await (await fetch(`${address}/metrics`)).text();
+    const metrics = await (await fetchAsOwner(checkout.data, `${address}/metrics`)).text();
     observations[`${name} /metrics`] = Array.from(
       metrics.matchAll(/^# TYPE (\S+ \S+)/gm),
       ([, metric]) => `metric ${metric}`,

@@ -5,6 +5,7 @@ import { readFileSync } from "node:fs";
 import { request as requestOverTls } from "node:https";
 import { join } from "node:path";
 import { json } from "node:stream/consumers";
+import { fetchAsOwner } from "../../owner-fetch.ts";
 import type { Checkout } from "../a6441abb/checkout.ts";
 import { until } from "../../wait.ts";
 
@@ -25,7 +26,7 @@ export function keepHistory({ folder }: Checkout): void {
 export async function callConsole(checkout: Checkout, path: string, body?: object) {
   const url = `${checkout.plan().console}/api/${path}`;
   const post = { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(body) };
-  const response = await fetch(url, body && post);
+  const response = await fetchAsOwner(checkout.data, url, body && post);
   const text = await response.text();
   assert.equal(response.status, 200, `${url}: ${text}`);
   return response.headers.get("content-type")?.includes("json") ? JSON.parse(text) : text;

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { DynamoDB, paginateQuery, paginateScan, type AttributeValue, type QueryInput } from "@aws-sdk/client-dynamodb";
 import { DynamoDBStreams } from "@aws-sdk/client-dynamodb-streams";
 import { isWithinKey } from "@azimuth/placement/boundary.ts";
+import { fetchAsOwner } from "../../owner-fetch.ts";
 import type { Checkout, ClientOptions } from "../a6441abb/checkout.ts";
 import { eventually } from "../../wait.ts";
 
@@ -110,7 +111,7 @@ export async function expectOriginalItems(db: DynamoDB, restored: string): Promi
 export async function splitsOf(
   checkout: Checkout,
 ): Promise<{ withinKeys: number; begun: number; betweenKeys: number }> {
-  const response = await fetch(`http://${checkout.plan().routerHttp}/status`);
+  const response = await fetchAsOwner(checkout.data, `http://${checkout.plan().routerHttp}/status`);
   const { partitions } = (await response.json()) as {
     partitions: { firstToken: string; splitting?: { at: string } }[];
   };

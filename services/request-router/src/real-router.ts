@@ -111,7 +111,7 @@ function start(
       history: openRealArchive(buckets),
       envelopes: { seal, unseal },
     },
-    { ...config, ownHosts, members: known?.members ?? config.members },
+    { ...config, ownHosts, members: known?.members ?? config.members, keepsMetrics: true },
   );
   if (known !== undefined) router.watchNodes((nodes) => known.remember(nodes));
   router.start();

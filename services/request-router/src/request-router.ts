@@ -72,7 +72,7 @@ export interface RequestRouterDeps extends Pick<TransfersDeps, "runImport"> {
   readonly archive?: ObjectStore | undefined;
   /** Opens the archive of a lost cluster. Absent: only the unencrypted archives in `buckets` can be recovered. */
   readonly openSource?: (location: string) => SourceLocation | undefined;
-  /** The object store for CloudTrail's event history. Absent: the history stays in memory. */
+  /** The object store for CloudTrail's event history and early metrics. Absent: the history stays in memory. */
   readonly history?: ObjectStore | undefined;
   /** The cipher behind the cryptographic operations of KMS. Absent: KMS only manages keys. */
   readonly envelopes?: Envelopes;
@@ -123,6 +123,8 @@ export interface RequestRouterConfig {
   readonly readsSeed?: number | undefined;
   /** The request log's default level of detail. Defaults to "outline". */
   readonly record?: RecordDetail;
+  /** Whether CloudWatch's metrics are stored before their first query. */
+  readonly keepsMetrics?: boolean;
 }
 
 export interface RequestRouter {
@@ -248,6 +250,8 @@ function createLocalParts(deps: RequestRouterDeps, config: RequestRouterConfig) 
     series,
     recorder,
     readers,
+    history: deps.history,
+    keepsMetrics: config.keepsMetrics,
     importErrors: transfers,
     archive,
     buckets,

@@ -60,6 +60,7 @@ const archive: Rule = {
     },
     { name: /^(owners|\.azimuth-unfinished)$/, inside: [{ name: uuid }] },
     { name: /^trail$/, inside: [{ name: /^(management|data)$/, inside: [trailDays] }] },
+    { name: /^metrics$/, inside: [{ name: /^[\da-f]{16}$/, inside: [{ name: /^\d+-[\w.-]+\.json$/ }] }] },
   ],
 };
 

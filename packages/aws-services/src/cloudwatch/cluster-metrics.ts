@@ -1,7 +1,9 @@
 // Assembles CloudWatch's state: this router's metrics, those that all routers have stored, and the alarms.
+import type { ObjectStore } from "@azimuth/archive/object-store.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
-import { StoredSeries } from "./stored-series.ts";
+import { ArchivedMinutes } from "./archived-minutes.ts";
+import { StoredSeries, type StoredSeriesDeps } from "./stored-series.ts";
 import type { SystemTableDeps } from "@azimuth/cluster/client/system-table.ts";
 import { MetricsTable } from "./metrics-table.ts";
 import { StoredKeyUses } from "./stored-key-uses.ts";
@@ -10,7 +12,10 @@ import type { MinuteSeries } from "../metrics/minute-series.ts";
 import { Alarms } from "./alarms.ts";
 import type { MetricsSource } from "./points.ts";
 
-export interface ClusterMetricsDeps extends Omit<SystemTableDeps, "parseContext">, InsightDeps {
+export interface ClusterMetricsDeps
+  extends Omit<SystemTableDeps, "parseContext">, InsightDeps, Pick<StoredSeriesDeps, "keepsMetrics"> {
+  /** The archive, if the cluster has one. */
+  readonly history?: ObjectStore | undefined;
   readonly log: Logger;
   readonly series: MinuteSeries;
   readonly router: string;
@@ -26,9 +31,10 @@ export interface ClusterMetrics {
 }
 
 export function openClusterMetrics(deps: ClusterMetricsDeps): ClusterMetrics & { readonly metrics: StoredSeries } {
-  const { clock, region, accountId, series } = deps;
+  const { clock, region, accountId, series, log, history: store } = deps;
   const table = new MetricsTable({ ...deps, parseContext: { region, accountId } });
-  const metrics = new StoredSeries({ ...deps, table });
+  const archived = store && new ArchivedMinutes({ store, log, clusterId: () => deps.follower.map().clusterId });
+  const metrics = new StoredSeries({ ...deps, table, archived });
   const alarms = new Alarms({ ...deps, metrics, table });
   series.onClose(() => alarms.minuteClosed());
   const keyUses = new StoredKeyUses({ ...deps, table });

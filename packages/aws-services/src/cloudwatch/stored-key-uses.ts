@@ -5,7 +5,8 @@ import { logJobFailure } from "@azimuth/consumers/job-failure.ts";
 import { textOf } from "@azimuth/consumers/state-table.ts";
 import { minuteMs } from "../metrics/minute-series.ts";
 import { loggedCounts, rulesIn, type InsightDeps, type KeyCount, type Rule } from "./insight-rules.ts";
-import { charactersMax, expiryOf, hourOf, readHours, type StoredSeriesDeps } from "./stored-series.ts";
+import { charactersMax, processNameOf, putMinute, readMinutes } from "./stored-minutes.ts";
+import type { StoredSeriesDeps } from "./stored-series.ts";
 
 type Deps = StoredSeriesDeps & InsightDeps;
 /** A key's values with its count. The rarest keys, for which an item has no room, have one count without values. */
@@ -19,7 +20,7 @@ export class StoredKeyUses {
 
   constructor(deps: Deps) {
     this.#deps = deps;
-    this.#process = `${deps.router}/${deps.clock.wallNow().toString(36)}`;
+    this.#process = processNameOf(deps);
     deps.series.onClose((closed) => {
       this.#store(closed).catch((error: unknown) =>
         logJobFailure(deps.log, error, { source: "metrics", warning: "the counts of keys could not be stored" }),
@@ -34,11 +35,9 @@ export class StoredKeyUses {
     const own = loggedCounts(this.#deps, of, Math.max(from, unstored * minuteMs), to);
     if (table.table === undefined) return own;
     const [first, last] = [Math.floor(Math.max(from, of.table.createdAt) / minuteMs), Math.ceil(to / minuteMs) - 1];
-    const items = await readHours(table, { prefix: `${of.rule.name}/`, first, last, present: series.present });
-    const stored = items.flatMap((item) => {
-      const [number = "", ...process] = textOf(item, "at").split("/");
-      const minute = Number(number);
-      if (minute < first || minute > last || (process.join("/") === this.#process && minute >= unstored)) return [];
+    const items = await readMinutes(table, { prefix: `${of.rule.name}/`, first, last, present: series.present });
+    const stored = items.flatMap(({ minute, process, item }) => {
+      if (process === this.#process && minute >= unstored) return [];
       const packed = JSON.parse(textOf(item, "keys")) as readonly Packed[];
       return packed.map(([count, key]) => ({ key, count, at: minute * minuteMs }));
     });
@@ -57,8 +56,8 @@ export class StoredKeyUses {
       const counts = loggedCounts(this.#deps, each, from, (closed + 1) * minuteMs);
       for (const [minute, ofMinute] of Map.groupBy(counts, ({ at }) => Math.floor(at / minuteMs))) {
         if (table.table === undefined) await table.make();
-        const attributes = { keys: { S: packedText(ofMinute) }, expires: expiryOf(minute) };
-        await table.put(`${name}/${hourOf(minute)}`, `${minute}/${this.#process}`, attributes);
+        const item = { keys: { S: packedText(ofMinute) } };
+        await putMinute(table, { minute, process: this.#process, item }, { prefix: `${name}/` });
       }
       this.#unstoredByRule.set(name, closed + 1);
     }

@@ -1,15 +1,21 @@
 // The metrics of the whole cluster: this router's from memory, merged with those that all routers have stored in the
-// table $metrics. Once that table exists, each router stores every completed minute, starting with the last three
-// hours. They expire after fifteen days, like CloudWatch's one-minute data. A router that shuts down also stores
-// the unfinished minute, which a crash loses.
+// table $metrics. Each router stores every completed minute. A router that shuts down also stores the unfinished
+// minute, which a crash loses.
+//
+// Until the table exists, the minutes go to the archive (archived-minutes.ts). The table is created by the first query,
+// or when the archive has no room for more, or at once if there is no archive. Gauges alone cause none of this, so an
+// idle cluster writes nothing.
+import { StoreProblem } from "@azimuth/archive/object-store.ts";
 import { logJobFailure } from "@azimuth/consumers/job-failure.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { textOf } from "@azimuth/consumers/state-table.ts";
 import type { MetricsTable } from "./metrics-table.ts";
-import { minuteMs, type Minute, type MinuteSeries } from "../metrics/minute-series.ts";
+import type { Minute, MinuteSeries } from "../metrics/minute-series.ts";
 import { addSamples, type Sample } from "../metrics/samples.ts";
 import { isState, seriesNamed } from "../metrics/series.ts";
+import type { ArchivedMinutes, PackedMinute } from "./archived-minutes.ts";
+import { charactersMax, processNameOf, putMinute, readMinutes } from "./stored-minutes.ts";
 
 export interface StoredSeriesDeps {
   readonly clock: Clock;
@@ -17,13 +23,11 @@ export interface StoredSeriesDeps {
   readonly series: MinuteSeries;
   readonly table: Pick<MetricsTable, "table" | "make" | "put" | "read">;
   readonly router: string;
+  /** Whether minutes are stored before the first query. The simulator, whose runs end, does without. */
+  readonly keepsMetrics?: boolean | undefined;
+  readonly archived?: ArchivedMinutes | undefined;
 }
 
-const minutesPerHour = 60;
-const retentionSeconds = 15 * 86_400;
-/** The maximum characters of samples in one item, which is limited to 400 KB. */
-export const charactersMax = 300_000;
-const hoursAtOnce = 8;
 /** How long a shutdown waits for the last minute to be stored, which needs a quorum. */
 const lastStoreMsMax = 1000;
 
@@ -32,14 +36,13 @@ type Packed = readonly [sum: number, count: number, minimum: number, maximum: nu
 
 export class StoredSeries {
   readonly #deps: StoredSeriesDeps;
-  /** Distinguishes this process's minutes from those of earlier processes with the same router name. */
   readonly #process: string;
   #storedUntil = 0;
   #isStoring = false;
 
   constructor(deps: StoredSeriesDeps) {
     this.#deps = deps;
-    this.#process = `${deps.router}/${deps.clock.wallNow().toString(36)}`;
+    this.#process = processNameOf(deps);
     deps.series.onClose((closed) => {
       // After a clock that was ahead is corrected, the minutes are earlier than those stored last.
       this.#storedUntil = Math.min(this.#storedUntil, closed - 1);
@@ -47,19 +50,19 @@ export class StoredSeries {
     });
   }
 
-  /** Stores the completed minutes not yet stored, if the table exists. A failure is retried a minute later. */
+  /** Stores the completed minutes not yet stored. A failure is retried a minute later. */
   async store(): Promise<void> {
-    const { series, table } = this.#deps;
-    if (this.#isStoring || table.table === undefined) return;
+    if (this.#isStoring || !this.#hasWork(this.#deps.series.present - 1)) return;
     this.#isStoring = true;
-    await this.#storeUntil(series.present - 1);
+    await this.#storeUntil(this.#deps.series.present - 1);
+    await this.#moveArchived();
     this.#isStoring = false;
   }
 
   /** Stores the unfinished minute too, for a router that is about to exit. */
   storeAll(): Promise<void> | undefined {
-    const { clock, series, table } = this.#deps;
-    if (table.table === undefined) return undefined;
+    const { clock, series } = this.#deps;
+    if (!this.#hasWork(series.present)) return undefined;
     return new Promise((resolve) => {
       const timer = clock.after(lastStoreMsMax, resolve);
       void this.#storeUntil(series.present).then(() => {
@@ -69,25 +72,47 @@ export class StoredSeries {
     });
   }
 
+  #hasWork(last: number): boolean {
+    const { series, table, keepsMetrics } = this.#deps;
+    if (table.table !== undefined) return true;
+    return keepsMetrics === true && [...series.minutes(this.#storedUntil + 1, last).values()].some(hasTraffic);
+  }
+
   async #storeUntil(last: number): Promise<void> {
-    const { series, log } = this.#deps;
+    const { series, table, archived } = this.#deps;
     try {
-      const minutes = series.minutes(this.#storedUntil + 1, last);
-      for (const [minute, samples] of [...minutes].toSorted(([left], [right]) => left - right)) {
-        await this.#write(minute, samples);
-        this.#storedUntil = minute;
+      const minutes = [...series.minutes(this.#storedUntil + 1, last)]
+        .toSorted(([left], [right]) => left - right)
+        .map(([minute, samples]) => ({ minute, process: this.#process, parts: partsOf(samples) }));
+      if (table.table === undefined) {
+        if (await archived?.add(minutes)) return void (this.#storedUntil = last);
+        await table.make();
+      }
+      for (const packed of minutes) {
+        await this.#write(packed);
+        this.#storedUntil = packed.minute;
       }
     } catch (error) {
-      logJobFailure(log, error, { source: "metrics", warning: "metrics could not be stored" });
+      this.#logFailure(error);
     }
   }
 
-  async #write(minute: number, samples: Minute): Promise<void> {
-    const { table } = this.#deps;
-    const expires = expiryOf(minute);
-    for (const [part, text] of partsOf(samples).entries()) {
-      await table.put(hourOf(minute), `${minute}/${this.#process}/${part}`, { samples: { S: text }, expires });
+  async #moveArchived(): Promise<void> {
+    const { table, archived } = this.#deps;
+    if (table.table === undefined) return;
+    await archived?.moveTo((packed) => this.#write(packed)).catch((error: unknown) => this.#logFailure(error));
+  }
+
+  async #write({ minute, process, parts }: PackedMinute): Promise<void> {
+    for (const [part, text] of parts.entries()) {
+      await putMinute(this.#deps.table, { minute, process, item: { samples: { S: text } } }, { part });
     }
+  }
+
+  #logFailure(error: unknown): void {
+    const warning = "metrics could not be stored";
+    if (error instanceof StoreProblem) this.#deps.log.warn(warning, { error: error.message });
+    else logJobFailure(this.#deps.log, error, { source: "metrics", warning });
   }
 
   /** Returns the minutes of all routers. The first call creates the table. */
@@ -97,48 +122,20 @@ export class StoredSeries {
       await table.make();
       void this.store();
     }
+    await this.#moveArchived();
     const found = new Map<number, Map<string, Sample>>();
     const own = series.minutes(first, last);
     for (const [minute, samples] of own) found.set(minute, new Map(samples));
-    for (const item of await readHours(table, { prefix: "", first, last, present: series.present })) {
-      const [name = "", ...process] = textOf(item, "at").split("/");
-      const minute = Number(name);
-      const isOwn = process.slice(0, 2).join("/") === this.#process && own.has(minute);
-      if (minute >= first && minute <= last && !isOwn) add(found, minute, textOf(item, "samples"));
+    const stored = await readMinutes(table, { prefix: "", first, last, present: series.present });
+    for (const { minute, process, item } of stored) {
+      if (process !== this.#process || !own.has(minute)) add(found, minute, textOf(item, "samples"));
     }
     return found;
   }
 }
 
-interface Hours {
-  /** The start of their partition keys. */
-  readonly prefix: string;
-  readonly first: number;
-  readonly last: number;
-  readonly present: number;
-}
-
-/** Returns the items of the hours that contain the minutes from `first` to `last`. */
-export async function readHours(table: StoredSeriesDeps["table"], { prefix, first, last, present }: Hours) {
-  // Nothing older than the retention period exists.
-  const from = Math.max(first, present - retentionSeconds / 60);
-  const hours: string[] = [];
-  for (let minute = from - (from % minutesPerHour); minute <= Math.min(last, present); minute += minutesPerHour) {
-    hours.push(`${prefix}${hourOf(minute)}`);
-  }
-  const pages = [];
-  for (let at = 0; at < hours.length; at += hoursAtOnce) {
-    pages.push(...(await Promise.all(hours.slice(at, at + hoursAtOnce).map((hour) => table.read(hour)))));
-  }
-  return pages.flat();
-}
-
-export function hourOf(minute: number): string {
-  return `hour/${Math.floor(minute / minutesPerHour)}`;
-}
-
-export function expiryOf(minute: number): { readonly N: string } {
-  return { N: String(Math.floor((minute * minuteMs) / 1000) + retentionSeconds) };
+function hasTraffic(samples: Minute): boolean {
+  return [...samples.keys()].some((name) => !isState(seriesNamed(name).metric));
 }
 
 function partsOf(samples: Minute): readonly string[] {

@@ -1,0 +1,110 @@
+// Tests that the metrics from before the first CloudWatch request survive the restarts of routers.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { setImmediate } from "node:timers/promises";
+import { createMemoryObjectStore } from "@azimuth/archive/memory-object-store.ts";
+import { StoreProblem, type ObjectStore } from "@azimuth/archive/object-store.ts";
+import { utf8 } from "@azimuth/foundation/bytes.ts";
+import { silentLogger as log } from "@azimuth/foundation/logger.ts";
+import { ArchivedMinutes, objectsMax } from "../src/cloudwatch/archived-minutes.ts";
+import { MetricsTable } from "../src/cloudwatch/metrics-table.ts";
+import { StoredSeries } from "../src/cloudwatch/stored-series.ts";
+import { MinuteSeries } from "../src/metrics/minute-series.ts";
+import { SystemTableNodes } from "./system-table-nodes.ts";
+
+const reads = "ConsumedReadCapacityUnits/Orders//";
+
+function clusterWith(store: ObjectStore | undefined, id = "one") {
+  const nodes = new SystemTableNodes();
+  const { clock } = nodes;
+  const table = new MetricsTable(nodes.deps());
+  const startRouter = (router = "router-1") => {
+    clock.advance(1);
+    const series = new MinuteSeries(clock);
+    const archived = store && new ArchivedMinutes({ store, log, clusterId: () => id });
+    const stored = new StoredSeries({ clock, table, series, log, router, archived, keepsMetrics: true });
+    series.start();
+    return {
+      count: (units: number, name = reads) => series.tally(name).add(units),
+      crash: () => series.stop(),
+      stop: async () => (await stored.storeAll(), series.stop()),
+      async total() {
+        const minutes = await stored.minutes(series.present - 1000, series.present);
+        return [...minutes.values()].reduce((sum, samples) => sum + (samples.get(reads)?.sum ?? 0), 0);
+      },
+    };
+  };
+  const passMinute = async (): Promise<void> => {
+    clock.advance(60_000);
+    for (let turn = 0; turn < 20; turn++) await setImmediate();
+  };
+  return { table, startRouter, passMinute };
+}
+
+async function objectsIn(store: ObjectStore): Promise<number> {
+  const keys = [];
+  for await (const { key } of store.list("")) keys.push(key);
+  return keys.length;
+}
+
+for (const hasArchive of [true, false]) {
+  test(`metrics survive a crash and a stop before the first query, ${hasArchive ? "with" : "without"} an archive`, async () => {
+    const store = createMemoryObjectStore();
+    const { table, startRouter, passMinute } = clusterWith(hasArchive ? store : undefined);
+    const [first, other] = [startRouter(), startRouter("router-2")];
+    first.count(1);
+    other.count(10);
+    await passMinute();
+    first.crash();
+    const second = startRouter();
+    second.count(100);
+    await second.stop();
+    assert.equal(table.table === undefined, hasArchive);
+    assert.deepEqual(await Promise.all([startRouter().total(), other.total()]), [111, 111]);
+    await passMinute();
+    assert.deepEqual([await startRouter().total(), await objectsIn(store)], [111, 0]);
+  });
+
+  test(`an idle cluster stores nothing, ${hasArchive ? "with" : "without"} an archive`, async () => {
+    const store = createMemoryObjectStore();
+    const { table, startRouter, passMinute } = clusterWith(hasArchive ? store : undefined);
+    const router = startRouter();
+    router.count(5, "ProvisionedReadCapacityUnits/Orders//");
+    await passMinute();
+    await router.stop();
+    assert.deepEqual([table.table, await objectsIn(store)], [undefined, 0]);
+  });
+}
+
+test("the archive holds a limited number of minutes, which then move to the table", async () => {
+  const store = createMemoryObjectStore();
+  const { startRouter, passMinute } = clusterWith(store);
+  const router = startRouter();
+  for (let minute = 0; minute < objectsMax + 30; minute++) {
+    router.count(1);
+    await passMinute();
+    assert.ok((await objectsIn(store)) <= objectsMax);
+  }
+  assert.equal(await objectsIn(store), 0);
+  await router.stop();
+  assert.equal(await startRouter().total(), objectsMax + 30);
+});
+
+test("a failing archive delays minutes, and neither a damaged file nor another cluster's changes the result", async () => {
+  const store = createMemoryObjectStore();
+  const foreign = clusterWith(store, "other").startRouter();
+  foreign.count(1000);
+  await foreign.stop();
+  await store.put("metrics/one/1-router-1-a.json", utf8('[{"minute":'));
+  let isDown = true;
+  const put: ObjectStore["put"] = (...given) =>
+    isDown ? Promise.reject(new StoreProblem("Unavailable", "down")) : store.put(...given);
+  const { startRouter, passMinute } = clusterWith({ ...store, put });
+  const router = startRouter();
+  router.count(1);
+  await passMinute();
+  isDown = false;
+  await passMinute();
+  router.crash();
+  assert.deepEqual([await startRouter().total(), await objectsIn(store)], [1, 1]);
+});

@@ -17,6 +17,8 @@ export interface DeliveredFault<Kind extends FaultKind = FaultKind> {
   readonly since?: number;
   /** The planned end on the same clock. A fault that ramps down needs it, as one that ramps up needs `since`. */
   readonly until?: number;
+  /** Present if several routers count the calls of this fault together. It is new for each injection. */
+  readonly countId?: string;
   /** The remaining duration, or null if it lasts until the agent removes it. */
   readonly restMs: number | null;
 }

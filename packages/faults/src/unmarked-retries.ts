@@ -27,7 +27,13 @@ export class UnmarkedRetries {
   /** The attempts that a retry may follow, oldest first. */
   readonly #failures = new Map<Attempt, { readonly fingerprint: string; readonly deadline: number }>();
   readonly #retried = new WeakSet<Attempt>();
+  readonly #prefix: string;
   #calls = 0;
+
+  /** `prefix` begins the id of each call. */
+  constructor(prefix = "unmarked") {
+    this.#prefix = prefix;
+  }
 
   /** Identifies a request. Its `fingerprint` covers the client, the operation and the body. */
   begin(fingerprint: string, now: number): Attempt {
@@ -40,7 +46,7 @@ export class UnmarkedRetries {
         return { call: failed.call, number: failed.number + 1 };
       }
     }
-    return { call: `unmarked ${++this.#calls}`, number: 1 };
+    return { call: `${this.#prefix} ${++this.#calls}`, number: 1 };
   }
 
   /** Notes that a retry may follow. `at` is Infinity while a response is held back, because the client may time out. */

@@ -85,6 +85,9 @@ export interface CpuLimit {
 /** The header of a GET /processes whose sender polls continuously, and wants to learn of a shutdown. */
 export const watcherHeader = "x-azimuth-watcher";
 
+/** The header of a POST /faults with the fault's `countId`. An agent of 0.8 would refuse a new member of the body. */
+export const countIdHeader = "x-azimuth-count-id";
+
 /** A fault as it is sent to an agent. An agent knows only its own processes, so the caller resolves the targets. */
 export type AgentRequest = FaultSpec & {
   /** The affected processes, including those of other hosts. The default is the processes of the fault's target. */

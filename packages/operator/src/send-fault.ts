@@ -9,17 +9,20 @@ import {
   isReplicationFault,
   mergeFaults,
 } from "@azimuth/faults/fault-names.ts";
+import { needsSharedCount } from "@azimuth/faults/fault-selector.ts";
 import { legacyKind, serializeFault, serializeRecord, type SerializedRecord } from "@azimuth/faults/legacy-names.ts";
 import { parseFault } from "@azimuth/faults/parse-fault.ts";
 import { busiestLeader, tableLedBy } from "@azimuth/faults/targets.ts";
+import { toHex } from "@azimuth/foundation/bytes.ts";
+import { createRealRandom } from "@azimuth/foundation/real-random.ts";
 import { isRegionName } from "@azimuth/regions/region-names.ts";
-import type { ActedReport, AgentRequest, DamageResult } from "./agent-commands.ts";
+import { countIdHeader, type ActedReport, type AgentRequest, type DamageResult } from "./agent-commands.ts";
 import { listedFaults } from "./agents/listed-faults.ts";
 import { askAgents } from "./ask-agents.ts";
 import type { ClusterStatus } from "./cluster-status.ts";
 import type { Sources } from "./collect-status.ts";
 import { canonicalPlace, networkSides, processesIn, type Side } from "./regions/fault-targets.ts";
-import { failure, type FetchJson, type HttpReply } from "./http.ts";
+import { failure, type FetchJson, type FetchOptions, type HttpReply } from "./http.ts";
 import { listAt } from "./json-fields.ts";
 import { regionNamesOf } from "./regions/region-sources.ts";
 
@@ -58,7 +61,12 @@ export async function sendFault(
   if (parsed.kind === "invalid") return failure(400, parsed.message);
   const spec = await resolveTargets(deps, sources, withCanonicalPlaces(sources, parsed.spec));
   if (typeof spec === "string") return failure(404, spec);
-  const request = { method: "POST", path: "/faults", body: serializeFault({ ...spec, ...lease }) } as const;
+  const request = {
+    method: "POST",
+    path: "/faults",
+    body: serializeFault({ ...spec, ...lease }),
+    ...countHeaders(sources, spec),
+  } as const;
   const { replies, problems } = await askAgents(deps.fetchJson, sources, request);
   if (replies.length === 0 && problems.length === 0) return failure(404, unknownTarget(spec.target, sources));
   const results = replies.flatMap((reply) => listAt(reply, "damage") as readonly DamageResult[]);
@@ -97,6 +105,14 @@ export async function endFaults(
     return failure(404, `There is no fault "${id}" now.`);
   }
   return { status: problems.length > 0 ? 502 : 200, body: reply };
+}
+
+/** Gives a fault one count if it reaches several routers of a region. Regions share no table to count in. */
+function countHeaders(sources: FaultSources, spec: AgentRequest): Pick<FetchOptions, "headers"> {
+  if (!needsSharedCount(spec)) return {};
+  const regions = processesIn(sources).flatMap(({ name, region }) => (spec.processes?.includes(name) ? [region] : []));
+  if (new Set(regions).size === regions.length) return {};
+  return { headers: { [countIdHeader]: toHex(createRealRandom().bytes(8)) } };
 }
 
 /** Returns the tables that the fault names in a target of the form "leader of TABLE". */

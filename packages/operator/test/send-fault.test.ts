@@ -1,6 +1,7 @@
 // Tests that a fault request reaches the agents with the names of the affected processes.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { countIdHeader } from "../src/agent-commands.ts";
 import type { ClusterStatus } from "../src/cluster-status.ts";
 import type { FetchJson, FetchResult } from "../src/http.ts";
 import { parseMembers } from "../src/members.ts";
@@ -35,6 +36,29 @@ function setUp(answer: (url: string) => FetchResult = () => ({ kind: "reply", st
   };
   return { fetchJson, send, sent };
 }
+
+test("the agents get one new id for the count of a fault, if it counts calls in several routers", async () => {
+  const idsOf = async (routers: string, fields: object): Promise<readonly unknown[]> => {
+    const ids: unknown[] = [];
+    const fetchJson: FetchJson = async (_url, { headers }) => {
+      ids.push(headers?.[countIdHeader]);
+      return { kind: "reply", status: 200, body: { faults: [] } };
+    };
+    const deps = { fetchJson, status: () => assert.fail("no status is needed") };
+    await sendFault(
+      deps,
+      { ...sources, routers: parseMembers(routers) },
+      { kind: "responses", effect: "lost", ...fields },
+    );
+    return [...new Set(ids)];
+  };
+  const two = "router-1=az-1=d:1,router-2=az-2=e:1";
+  const ids = [...(await idsOf(two, { nth: 2 })), ...(await idsOf(two, { times: 2 }))];
+  assert.deepEqual([ids.map((id) => typeof id), new Set(ids).size], [["string", "string"], 2]);
+  for (const fields of [{ percent: 5 }, { nth: 2, target: "az-1" }])
+    assert.deepEqual(await idsOf(two, fields), [undefined]);
+  assert.deepEqual(await idsOf("router-1==d:1", { nth: 2 }), [undefined]);
+});
 
 test("a fault names the affected processes, and those on the other side of a network fault", async () => {
   const { send } = setUp();

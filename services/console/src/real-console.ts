@@ -142,7 +142,12 @@ function openFetchJson(host: ConsoleHost, flags: ConsoleArguments, log: Logger):
   if (given === undefined || tls.folder !== undefined) return fetchJson;
   const headers = loginHeaders(given);
   return (url, options) =>
-    fetchJson(url, agents.some((agent) => url.startsWith(`http://${agent}/`)) ? { ...options, headers } : options);
+    fetchJson(
+      url,
+      agents.some((agent) => url.startsWith(`http://${agent}/`))
+        ? { ...options, headers: { ...options.headers, ...headers } }
+        : options,
+    );
 }
 
 /** Returns the login, unless it is waived. The owner needs a generated one only in strict mode. */

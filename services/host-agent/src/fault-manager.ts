@@ -38,6 +38,7 @@ interface Entry {
   readonly fault: Fault;
   readonly since: number;
   readonly injectedAt: number;
+  readonly countId: string | undefined;
   interruption?: Interruption;
   /** The end time on the monotonic clock. */
   readonly endsAt: number | null;
@@ -101,6 +102,7 @@ export class FaultManager {
       injections,
       processes: [...injections.keys()].toSorted(),
       since,
+      countId: request.countId,
       injectedAt: clock.wallNow(),
       isOfInstance,
       endsAt: forMs === null ? null : clock.now() + forMs,
@@ -156,15 +158,27 @@ export class FaultManager {
   faultsOf(name: string): readonly DeliveredFault[] {
     this.#forgetEnded();
     const now = this.#deps.clock.now();
-    return [...this.#entries].flatMap(([id, { fault, since, endsAt, injections }]): readonly DeliveredFault[] => {
-      const injection = injections.get(name);
-      if (injection === undefined || fault.kind in stateAfter) return [];
-      const restMs = endsAt === null ? null : Math.max(0, endsAt - now);
-      const peers = injection.peers === undefined ? {} : { peers: injection.peers };
-      const isTimed = isResponseFault(fault) || rampOf(fault) !== undefined;
-      const end = "rampDownMs" in fault && restMs !== null ? { until: this.#deps.clock.wallNow() + restMs } : {};
-      return [{ id, fault, restMs, ...peers, ...(isTimed ? { since } : {}), ...end } as DeliveredFault];
-    });
+    return [...this.#entries].flatMap(
+      ([id, { fault, since, countId, endsAt, injections }]): readonly DeliveredFault[] => {
+        const injection = injections.get(name);
+        if (injection === undefined || fault.kind in stateAfter) return [];
+        const restMs = endsAt === null ? null : Math.max(0, endsAt - now);
+        const peers = injection.peers === undefined ? {} : { peers: injection.peers };
+        const isTimed = isResponseFault(fault) || rampOf(fault) !== undefined;
+        const end = "rampDownMs" in fault && restMs !== null ? { until: this.#deps.clock.wallNow() + restMs } : {};
+        return [
+          {
+            id,
+            fault,
+            restMs,
+            ...peers,
+            ...(isTimed ? { since } : {}),
+            ...end,
+            ...(countId && { countId }),
+          } as DeliveredFault,
+        ];
+      },
+    );
   }
 
   /** Returns the processes from which this one is cut off in both directions. */

@@ -30,6 +30,7 @@ import {
   isTarget,
   missingTarget,
   watcherHeader,
+  countIdHeader,
   type ActedReport,
   type AgentReport,
   type DamageResult,
@@ -167,7 +168,7 @@ class Agent implements HostAgent {
     }
     // A command could start a process that nothing would stop.
     if (this.#notice.elapsedMs !== undefined) return failure(503, "It is shutting down.");
-    if (path === "/faults") return this.#postFault(body);
+    if (path === "/faults") return this.#postFault(body, headers[countIdHeader]);
     if (path === "/faults/renew") {
       this.#manager.renewLeases();
       return { status: 200, body: { faults: this.#listFaults() } };
@@ -233,7 +234,7 @@ class Agent implements HostAgent {
     return this.#manager.list().map(serializeRecord);
   }
 
-  async #postFault(body: unknown): Promise<HttpReply> {
+  async #postFault(body: unknown, countId: string | undefined): Promise<HttpReply> {
     const read = readFaultRequest(
       body,
       this.list().map(({ name, zone }) => ({ name, zone, hasAdminServer: this.#adminOf.get(name) !== undefined })),
@@ -250,7 +251,7 @@ class Agent implements HostAgent {
       const damage = await this.#damage(fault, read.request);
       return { status: 200, body: { faults: active(), damage } };
     }
-    return (await this.#inject(read.request)) ?? { status: 200, body: { faults: active() } };
+    return (await this.#inject({ ...read.request, countId })) ?? { status: 200, body: { faults: active() } };
   }
 
   async #damage(fault: DataFault, request: FaultRequest): Promise<readonly DamageResult[]> {

@@ -16,6 +16,7 @@ export interface FaultRequest {
   /** Whether the target is an instance of a service, whose supervisor polls the list of faults. */
   readonly isOfInstance?: boolean;
   readonly leaseMs?: number | undefined;
+  readonly countId?: string | undefined;
 }
 
 export interface KnownProcess extends Pick<ProcessReport, "name" | "zone"> {

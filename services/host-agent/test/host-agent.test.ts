@@ -5,7 +5,7 @@ import type { DeliveredFault } from "@azimuth/faults/active-faults.ts";
 import type { CurrentFault } from "@azimuth/faults/fault.ts";
 import { faultsIn } from "@azimuth/faults/faults-route.ts";
 import { silentLogger } from "@azimuth/foundation/logger.ts";
-import type { ActedReport, ProcessesReply } from "@azimuth/operator/agent-commands.ts";
+import { countIdHeader, type ActedReport, type ProcessesReply } from "@azimuth/operator/agent-commands.ts";
 import { createHostAgent, type HostAgentDeps } from "../src/host-agent.ts";
 import type { FetchJson, FetchResult } from "@azimuth/operator/http.ts";
 import { createFakeProcesses, createManualClock, specOf } from "./fake-processes.ts";
@@ -353,6 +353,16 @@ test("on a system that cannot pause, a power loss is a crash and is listed as on
   const { body } = await post("/faults", { kind: "kill", target: "node-1", silent: true });
   assert.deepEqual((body as { faults: CurrentFault[] }).faults[0]?.fault, { kind: "kill", target: "node-1" });
   assert.deepEqual(processes.signals, [{ name: "node-1", signal: "SIGKILL" }]);
+});
+
+test("a process gets the id of a fault's count, also after a restart", async () => {
+  const { agent, processes, post } = setUp();
+  await agent.startAll();
+  const body = { kind: "responses", effect: "lost", nth: 2, processes: ["node-1"] };
+  await agent.handler({ method: "POST", path: "/faults", headers: { [countIdHeader]: "abc" }, body });
+  await post("/restart", { target: "node-1" });
+  const given = processes.environments.get("node-1")?.["AZIMUTH_FAULTS"];
+  assert.equal(faultsIn(given ?? "")[0]?.countId, "abc");
 });
 
 test("a renewal replaces the timer of a lease, and a fault whose lease expires ends alone", async () => {

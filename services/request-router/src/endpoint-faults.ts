@@ -9,10 +9,9 @@ import type { BodySender, HttpResponse } from "@azimuth/aws-protocol/http-respon
 import type { RouterRequest } from "@azimuth/aws-protocol/router-request.ts";
 import type { ActiveFaults, DeliveredFault } from "@azimuth/faults/active-faults.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
-import type { Random } from "@azimuth/foundation/random.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import { connectionErrors, ownAgents } from "@azimuth/operator/request-record.ts";
-import { FaultSelection } from "./fault-selection.ts";
+import { FaultSelection, whenCounted, type Counted, type SelectionDeps } from "./fault-selection.ts";
 import type { RequestState } from "./record/request-state.ts";
 
 export interface HoldLimits {
@@ -40,12 +39,12 @@ export class EndpointFaults {
 
   constructor(
     faults: ActiveFaults,
-    { clock, random }: { readonly clock: Clock; readonly random: Random },
+    deps: SelectionDeps & { readonly clock: Clock },
     limits: HoldLimits = defaultHoldLimits,
   ) {
-    this.#clock = clock;
+    this.#clock = deps.clock;
     this.#faults = faults;
-    this.#selection = new FaultSelection(faults, "endpoint", random);
+    this.#selection = new FaultSelection(faults, "endpoint", deps);
     this.#limits = limits;
     faults.onChange(() => {
       for (const [release, id] of this.#held) if (!this.#isActive(id)) release(connectionErrors.stillWaiting);
@@ -53,11 +52,15 @@ export class EndpointFaults {
   }
 
   /** Notes the effect in the request's state. Returns the error that ends the request, unless it is to be executed. */
-  inject(request: RouterRequest, state: RequestState): DynamoDbException | undefined {
+  inject(request: RouterRequest, state: RequestState): Counted<DynamoDbException | undefined> {
     if (ownAgents.includes(request.headers["user-agent"] ?? "")) return undefined;
     // The simulator has no connections, so each of its requests counts as a new one.
     const isNew = request.connection?.isFirstRequest ?? true;
     const selected = this.#selection.select(request, state, ({ effect }) => effect !== "no-new-connections" || isNew);
+    return whenCounted(selected, (faults) => this.#apply(faults, state));
+  }
+
+  #apply(selected: readonly DeliveredFault<"endpoint">[], state: RequestState): DynamoDbException | undefined {
     const rank = ({ fault }: DeliveredFault<"endpoint">): number => precedence.indexOf(fault.effect);
     const [first] = selected.toSorted((one, other) => rank(one) - rank(other));
     if (first === undefined) return undefined;

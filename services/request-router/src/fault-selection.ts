@@ -10,20 +10,36 @@ import type { Random } from "@azimuth/foundation/random.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import { keysOf, keyValueTexts, type RecordedKey } from "./record/item-keys.ts";
 import { tablesOf, type RequestState } from "./record/request-state.ts";
+import type { SharedCount, SharedCounts } from "./stages/shared-counts.ts";
 
 type RequestFaultKind = "responses" | "endpoint";
 type RequestFault = DeliveredFault<RequestFaultKind>["fault"];
 
+/** A result that is a promise only while several routers count the calls of a fault. */
+export type Counted<Value> = Value | Promise<Value>;
+
+export interface SelectionDeps {
+  readonly random: Random;
+  /** Absent: this router counts all calls by itself. */
+  readonly counts?: SharedCounts | undefined;
+}
+
+interface Selector {
+  readonly key: string;
+  readonly selector: FaultSelector;
+  readonly shared: SharedCount | undefined;
+}
+
 export class FaultSelection<Kind extends RequestFaultKind> {
   readonly #faults: ActiveFaults;
   readonly #kind: Kind;
-  readonly #random: Random;
-  #selectorById = new Map<string, { readonly key: string; readonly selector: FaultSelector }>();
+  readonly #deps: SelectionDeps;
+  #selectorById = new Map<string, Selector>();
 
-  constructor(faults: ActiveFaults, kind: Kind, random: Random) {
+  constructor(faults: ActiveFaults, kind: Kind, deps: SelectionDeps) {
     this.#faults = faults;
     this.#kind = kind;
-    this.#random = random;
+    this.#deps = deps;
     this.#update();
     faults.onChange(() => this.#update());
   }
@@ -36,27 +52,42 @@ export class FaultSelection<Kind extends RequestFaultKind> {
     request: RouterRequest,
     state: RequestState,
     applies: (fault: DeliveredFault<Kind>["fault"]) => boolean,
-  ): readonly DeliveredFault<Kind>[] {
-    return this.#faults.of(this.#kind).filter((delivered) => {
+  ): Counted<readonly DeliveredFault<Kind>[]> {
+    const active = this.#faults.of(this.#kind);
+    const decisions = active.map((delivered): Counted<boolean> => {
       const fault = delivered.fault as RequestFault;
       if (!matches(fault, request, state) || !applies(delivered.fault)) return false;
       const partitionKeys = fault.shareOf === "keys" ? partitionKeysOf(fault, state) : [];
-      const { selector } = this.#selectorById.get(delivered.id) ?? {};
+      const share = { percent: fault.percent, partitionKeys };
+      const { selector, shared } = this.#selectorById.get(delivered.id) ?? {};
+      if (selector === undefined) return false;
       const call = invocationOf(request.headers) ?? state.unmarked?.attempt.call;
-      return selector?.selects(call, { percent: fault.percent, partitionKeys }) === true;
+      return shared ? shared(call, () => selector.isSampled(share)) : selector.selects(call, share);
     });
+    const isWaiting = decisions.some((decision) => decision instanceof Promise);
+    return whenCounted(isWaiting ? Promise.all(decisions) : decisions, (all) => active.filter((_, at) => all[at]));
   }
 
   /** The host agent sends the whole list at every change. A continuing fault keeps its selector, and so its count. */
   #update(): void {
     this.#selectorById = new Map(
-      this.#faults.atFullStrength(this.#kind).map(({ id, since, fault }) => {
-        const key = JSON.stringify([since, fault]);
+      this.#faults.atFullStrength(this.#kind).map(({ id, since, countId, fault }) => {
+        const key = JSON.stringify([since, countId, fault]);
         const known = this.#selectorById.get(id);
-        return [id, known?.key === key ? known : { key, selector: new FaultSelector(fault, this.#random) }];
+        if (known?.key === key) return [id, known];
+        const shared = countId === undefined ? undefined : this.#deps.counts?.open(countId, fault);
+        return [id, { key, selector: new FaultSelector(fault, this.#deps.random), shared }];
       }),
     );
   }
+}
+
+/** Calls `next` with the value: at once, unless it is a promise. */
+export function whenCounted<Value, Result>(
+  value: Counted<Value>,
+  next: (value: Value) => Counted<Result>,
+): Counted<Result> {
+  return value instanceof Promise ? value.then(next) : next(value);
 }
 
 function matches(fault: RequestFault, { target, headers }: RouterRequest, state: RequestState): boolean {

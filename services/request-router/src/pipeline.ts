@@ -42,7 +42,8 @@ export function createPipeline(deps: PipelineDeps): (request: RouterRequest) => 
       return recorded({ status: 200, body, replicas: nameReplicas(answeredBy) }, ended);
     } catch (thrown) {
       const own = clientErrorOf(thrown, deps.log, { requestId: request.id, operation: operationName });
-      const error = deps.responseFaults?.injectUnplanned(request, requestState) ?? own;
+      const injected = deps.responseFaults?.injectUnplanned(request, requestState);
+      const error = (injected instanceof Promise ? await injected : injected) ?? own;
       if (requestState.faultEffect !== null) await delayResponse(deps, request, requestState);
       nameThrottledResources(error, deps.parseContext);
       requestState.error ??= error.type;

@@ -40,6 +40,7 @@ import { createAwsServices } from "./services.ts";
 import { createStreamReaders, type StreamReaders } from "@azimuth/aws-services/stream-readers/stream-readers.ts";
 import { RemoteRestores } from "@azimuth/aws-services/restores/remote-restores.ts";
 import { createResponseFaultInjector } from "./response-faults.ts";
+import { SharedCounts } from "./stages/shared-counts.ts";
 import type { HttpResponse } from "@azimuth/aws-protocol/http-response.ts";
 import { MinuteSeries } from "@azimuth/aws-services/metrics/minute-series.ts";
 import { RequestMeter } from "./metrics/request-meter.ts";
@@ -323,7 +324,17 @@ function assemblePipeline(
     deadlineMs,
     tableWaitMs,
     ...(faults && {
-      responseFaults: createResponseFaultInjector({ faults, clock, random: random.split(legacyKind("responses")) }),
+      responseFaults: createResponseFaultInjector({
+        faults,
+        clock,
+        random: random.split(legacyKind("responses")),
+        process: `${config.name} ${clock.wallNow()}`,
+        counts: new SharedCounts({
+          ...parts.shared,
+          random: random.split("counts"),
+          parseContext: { region, accountId },
+        }),
+      }),
     }),
     stopwatch: deps.clock,
     random: random.split("request-tokens"),

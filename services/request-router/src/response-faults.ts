@@ -11,7 +11,6 @@ import { durationMsMax } from "@azimuth/faults/catalog.ts";
 import { countsCalls } from "@azimuth/faults/fault-selector.ts";
 import { UnmarkedRetries } from "@azimuth/faults/unmarked-retries.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
-import type { Random } from "@azimuth/foundation/random.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import { throughputExceeded } from "@azimuth/operations/items/batch.ts";
@@ -19,7 +18,7 @@ import type { BatchPlan, PartResult, Plan } from "@azimuth/operations/plan.ts";
 import { controlAgent } from "@azimuth/operator/request-record.ts";
 import type { HttpResponse } from "@azimuth/aws-protocol/http-response.ts";
 import { EndpointFaults, type HoldLimits } from "./endpoint-faults.ts";
-import { FaultSelection, isTargeted } from "./fault-selection.ts";
+import { FaultSelection, isTargeted, whenCounted, type Counted, type SelectionDeps } from "./fault-selection.ts";
 import { isThrottling } from "./record/hot-keys.ts";
 import { keysOf } from "./record/item-keys.ts";
 import type { RequestState } from "./record/request-state.ts";
@@ -29,9 +28,9 @@ type ResponseFault = DeliveredFault<"responses">["fault"];
 
 export interface ResponseFaultInjector {
   /** Returns the plan to execute, possibly without some parts of a batch. Throws if a fault rejects the request. */
-  inject(request: RouterRequest, plan: Plan, requestState: RequestState): Plan;
+  inject(request: RouterRequest, plan: Plan, requestState: RequestState): Counted<Plan>;
   /** Returns the error that replaces that of a request which failed before it had a plan, if a fault selects it. */
-  injectUnplanned(request: RouterRequest, requestState: RequestState): DynamoDbException | undefined;
+  injectUnplanned(request: RouterRequest, requestState: RequestState): Counted<DynamoDbException | undefined>;
   /** Delays the response if the request was selected for that. */
   delay(request: RouterRequest, requestState: RequestState): Promise<void>;
   /** Returns the response as a fault stalls or trickles it. Calls `record` with the response when it has ended. */
@@ -40,10 +39,11 @@ export interface ResponseFaultInjector {
   noteResponse(requestState: RequestState, status: number): void;
 }
 
-export interface ResponseFaultInjectorDeps {
+export interface ResponseFaultInjectorDeps extends SelectionDeps {
   readonly faults: ActiveFaults;
   readonly clock: Clock;
-  readonly random: Random;
+  /** Distinguishes the calls of this router process from those of others. */
+  readonly process?: string;
   readonly holdLimits?: HoldLimits;
 }
 
@@ -55,15 +55,11 @@ const errorByEffect: Readonly<Record<string, () => DynamoDbException>> = {
   AccessDeniedException: () => new DynamoDbException("AccessDeniedException", "Access is denied"),
 };
 
-export function createResponseFaultInjector({
-  faults,
-  clock,
-  random,
-  holdLimits,
-}: ResponseFaultInjectorDeps): ResponseFaultInjector {
-  const selection = new FaultSelection(faults, "responses", random);
-  const endpoint = new EndpointFaults(faults, { clock, random }, holdLimits);
-  const retries = new UnmarkedRetries();
+export function createResponseFaultInjector(deps: ResponseFaultInjectorDeps): ResponseFaultInjector {
+  const { faults, clock, random, holdLimits } = deps;
+  const selection = new FaultSelection(faults, "responses", deps);
+  const endpoint = new EndpointFaults(faults, deps, holdLimits);
+  const retries = new UnmarkedRetries(deps.process);
   const identify = ({ headers, target, body }: RouterRequest, requestState: RequestState): void => {
     if (invocationOf(headers) !== undefined) return;
     const active = [...faults.atFullStrength("responses"), ...faults.atFullStrength("endpoint")];
@@ -75,23 +71,19 @@ export function createResponseFaultInjector({
     inject(request, plan, requestState) {
       if (!faults.anyActive || request.headers["user-agent"] === controlAgent) return plan;
       // A request is not counted again if it is replanned.
-      if (!requestState.isCounted) {
-        requestState.isCounted = true;
-        identify(request, requestState);
-        const error = endpoint.inject(request, requestState);
+      if (requestState.isCounted) return applyFault(plan, requestState);
+      requestState.isCounted = true;
+      identify(request, requestState);
+      return whenCounted(endpoint.inject(request, requestState), (error) => {
         if (error !== undefined) throw error;
         const applies = (fault: ResponseFault): boolean =>
           requestState.faultEffect === null &&
           (fault.effect !== "partial" || canBePartial(plan, fault, requestState.planned));
-        requestState.fault = selection.select(request, requestState, applies)[0]?.fault;
-      }
-      const { fault } = requestState;
-      if (fault === undefined) return plan;
-      const { effect } = fault;
-      requestState.faultEffect = effect;
-      const createError = errorByEffect[effect];
-      if (createError !== undefined) throw createError();
-      return effect === "partial" ? leaveUnprocessed(plan as BatchPlan, fault, requestState.planned) : plan;
+        return whenCounted(selection.select(request, requestState, applies), ([first]) => {
+          requestState.fault = first?.fault;
+          return applyFault(plan, requestState);
+        });
+      });
     },
     injectUnplanned(request, requestState) {
       if (!faults.anyActive || requestState.isCounted) return undefined;
@@ -124,6 +116,16 @@ export function dropIfLost(response: HttpResponse, { faultEffect, bodyError }: R
   if (faultEffect === "wrong-crc32") return { ...response, hasWrongChecksum: true };
   if (faultEffect === "stall" || bodyError !== undefined) return { ...response, status: 0, body: "" };
   return faultEffect === "lost" ? { ...response, status: 0, body: "" } : response;
+}
+
+function applyFault(plan: Plan, requestState: RequestState): Plan {
+  const { fault } = requestState;
+  if (fault === undefined) return plan;
+  const { effect } = fault;
+  requestState.faultEffect = effect;
+  const createError = errorByEffect[effect];
+  if (createError !== undefined) throw createError();
+  return effect === "partial" ? leaveUnprocessed(plan as BatchPlan, fault, requestState.planned) : plan;
 }
 
 function canBePartial(plan: Plan, fault: ResponseFault, tables: readonly TableDefinition[]): boolean {

@@ -31,6 +31,7 @@ export interface SystemTableConfig {
 interface Page {
   readonly Items?: readonly Attributes[];
   readonly LastEvaluatedKey?: Attributes;
+  readonly Attributes?: Attributes;
 }
 
 const key = { partition: { name: "of", type: "S" }, sort: { name: "at", type: "S" } } as const;
@@ -77,6 +78,18 @@ export class SystemTable {
     await this.#run("DeleteItem", { Key: { of: { S: of }, at: { S: at } }, ...condition });
   }
 
+  /** Adds one to the attribute `name`, from 0, and returns the item. `expires` is the value of its TTL attribute. */
+  async increment(of: string, at: string, change: { name: string; expires: number }): Promise<Attributes> {
+    const { Attributes: item = {} } = await this.#run("UpdateItem", {
+      Key: { of: { S: of }, at: { S: at } },
+      UpdateExpression: "ADD #name :one SET #expires = :expires",
+      ExpressionAttributeNames: { "#name": change.name, "#expires": this.#definition.timeToLive },
+      ExpressionAttributeValues: { ":one": { N: "1" }, ":expires": { N: String(change.expires) } },
+      ReturnValues: "ALL_NEW",
+    });
+    return item;
+  }
+
   /** Returns all items of one partition key in sort key order, with strongly consistent reads. */
   async read(of: string): Promise<readonly Attributes[]> {
     const items: Attributes[] = [];
@@ -94,7 +107,7 @@ export class SystemTable {
     return (await this.#run("Query", { ...queryOf(of), ScanIndexForward: false, Limit: 1 })).Items?.[0];
   }
 
-  async #run(operation: "PutItem" | "DeleteItem" | "Query", input: object): Promise<Page> {
+  async #run(operation: "PutItem" | "UpdateItem" | "DeleteItem" | "Query", input: object): Promise<Page> {
     const plan = routerOperations
       .get(operation)!
       .parse({ TableName: nameForOperations, ...input }, { ...this.#deps.parseContext, findTable: () => this.table });

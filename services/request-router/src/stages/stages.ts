@@ -157,14 +157,20 @@ function authorizeAndPlan(call: Call, admitted: AdmittedRequest): Plan {
 }
 
 /** Executes the plan, or what an injected fault makes of it. */
-function execute(
+function execute(call: Call, plan: Plan, identity: RequestIdentity, mayPlanAgain: () => boolean): Promise<string> {
+  const injected = call.deps.responseFaults?.inject(call.request, plan, call.requestState) ?? plan;
+  if (injected instanceof Promise) return injected.then((counted) => dispatch(call, counted, identity, mayPlanAgain));
+  return dispatch(call, injected, identity, mayPlanAgain);
+}
+
+function dispatch(
   call: Call,
   plan: Plan,
   { token, attempt }: RequestIdentity,
   mayPlanAgain: () => boolean,
 ): Promise<string> {
   const { deps, request, requestState, answeredBy, permit } = call;
-  return executePlan(deps, deps.responseFaults?.inject(request, plan, requestState) ?? plan, {
+  return executePlan(deps, plan, {
     trace: request.id,
     span: requestState.segment?.root,
     deadline: deadlineOf(call) - (permit?.requeuedMs ?? 0),

@@ -6,14 +6,14 @@ import type { AdminOptions } from "@azimuth/foundation/admin-server.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { settleWithin, whenRunning, type ProcessScope } from "@azimuth/foundation/scope/process-scope.ts";
-import { failure, type FetchJson, type FetchResult, type HttpReply } from "@azimuth/operator/http.ts";
+import { failure, type FetchJson, type FetchResult, type HttpReply, type HttpRequest } from "@azimuth/operator/http.ts";
 
 /** A service as its callers see it. */
 interface Callee {
   /** Stands in for the service's process: it can be paused or ended. */
   readonly scope: ProcessScope;
   readonly log: Logger;
-  handle(method: string, url: URL, body: unknown): HttpReply | Promise<HttpReply>;
+  handle(method: string, url: URL, body: unknown, headers: HttpRequest["headers"]): HttpReply | Promise<HttpReply>;
 }
 
 export class DirectCalls {
@@ -49,7 +49,7 @@ export class DirectCalls {
     const callee = this.#calleeByAddress.get(/^http:\/\/([^/]+)\//.exec(text)?.[1] ?? "");
     if (callee === undefined) return this.#overHttp(text, options);
     const url = new URL(text);
-    const { method = "GET", timeoutMs } = options;
+    const { method = "GET", headers = {}, timeoutMs } = options;
     return new Promise((resolve) => {
       let unsubscribe = (): void => undefined;
       const finish = (result: FetchResult): void => {
@@ -62,7 +62,7 @@ export class DirectCalls {
       );
       unsubscribe = callee.scope.onEnd(() => finish({ kind: "unreachable", reason: "ECONNRESET" }));
       void whenRunning(callee.scope)
-        .then(() => callee.handle(method, url, copyOf(options.body)))
+        .then(() => callee.handle(method, url, copyOf(options.body), headers))
         .then(({ status, body }) => ({ status, body: copyOf(body) }))
         .catch((error: unknown) => {
           callee.log.unexpected("admin request", error, { path: url.pathname });

@@ -90,7 +90,7 @@ export async function runEmbeddedCluster(
     calls.add(listen, {
       scope,
       log,
-      handle: (method, url, body) => agent.handler({ method, path: url.pathname, headers: {}, body }),
+      handle: (method, url, body, headers) => agent.handler({ method, path: url.pathname, headers, body }),
     });
     return {
       fetchJson: calls.fetchJson,

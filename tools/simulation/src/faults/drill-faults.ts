@@ -6,6 +6,7 @@ import { isCatalogFault, withStartTimes, type DrillStep } from "@azimuth/drills/
 import { atTime, type DeliveredFault } from "@azimuth/faults/active-faults.ts";
 import type { Fault, FaultSpec } from "@azimuth/faults/fault.ts";
 import { isEligible, nameOf, standardNameOf } from "@azimuth/faults/fault-names.ts";
+import { needsSharedCount } from "@azimuth/faults/fault-selector.ts";
 import { legacyKind } from "@azimuth/faults/legacy-names.ts";
 import type { FaultPeriod } from "@azimuth/faults/ramp.ts";
 import { busiestLeader, tableLedBy } from "@azimuth/faults/targets.ts";
@@ -140,8 +141,12 @@ export class DrillFaults {
         const by = fault.kind === "clock-jump" ? fault.ms : fault.percent / 100;
         return this.#holds.hold(`${name} ${fault.kind}`, set(by), set(0));
       }
-      default:
-        return this.deliver(name, { id: nameOf(fault), fault, restMs: null, ...period } as DeliveredFault);
+      default: {
+        const id = nameOf(fault);
+        const isShared = needsSharedCount(fault) && selection.processes.length > 1;
+        const count = isShared && { countId: `${this.counts.get(legacyKind(fault.kind))} ${period.since}` };
+        return this.deliver(name, { id, fault, restMs: null, ...period, ...count } as DeliveredFault);
+      }
     }
   }
 

@@ -195,7 +195,7 @@ function withCanonicalPlaces(sources: FaultSources, spec: FaultSpec): FaultSpec 
 }
 
 /** Returns the node that leads most of a table's partitions. */
-function leaderOf(table: string, { partitions }: ClusterStatus): string | undefined {
+export function leaderOf(table: string, { partitions }: ClusterStatus): string | undefined {
   const leaders = partitions.filter((partition) => partition.table === table).flatMap(({ leader }) => leader ?? []);
   return busiestLeader(leaders.toSorted());
 }

@@ -5,7 +5,7 @@
 // The zone is the one whose leaders have the most load. Each transfer adds to that, so the result is stable.
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import type { Action } from "./action.ts";
-import { groupsByLeader, transferCandidates, isAtRest, transfer } from "./leaderships.ts";
+import { groupsByLeader, transferCandidates, isAtRest, isSafeTransfer, transfer } from "./leaderships.ts";
 import type { ClusterView } from "./observations.ts";
 
 /** The minimum loads of a busy cluster and of a partition in use; 1 is a partition's full throughput. */
@@ -42,7 +42,7 @@ export function planColocation(view: ClusterView): readonly Action[] {
     .filter((led) => zoneOf(led.leader.replica) !== busiest && isAtRest(view, led))
     .flatMap((led) =>
       transferCandidates(view, led)
-        .filter((to) => zoneOf(to) === busiest)
+        .filter((to) => zoneOf(to) === busiest && isSafeTransfer(view, led, to))
         .slice(0, 1)
         .map((to) => transfer(led, to)),
     )

@@ -4,6 +4,7 @@ import { healthiest } from "@azimuth/replication/health/health-rank.ts";
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import type { PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
 import type { GroupReport } from "@azimuth/cluster/control/node-report.ts";
+import { checkStep } from "../safety/check-step.ts";
 import type { Action } from "./action.ts";
 import { isControlGroup, type ClusterView } from "./observations.ts";
 
@@ -69,7 +70,11 @@ export function transferCandidates(view: ClusterView, { leader }: Led): readonly
   return healthiest(ready, rankOf).filter((replica) => rankOf(replica) <= rankMax);
 }
 
-export function transfer({ record, leader }: Led, to: number): Action {
+export function isSafeTransfer(view: ClusterView, { record }: Pick<Led, "record">, to: number): boolean {
+  return checkStep(view, { kind: "transfer", record, to }).length === 0;
+}
+
+export function transfer({ record, leader }: Omit<Led, "load">, to: number): Action {
   const instruction = { kind: "transfer-leader" as const, group: record.partition, to };
   return { kind: "instruct", node: nodeOfReplica(leader.replica), instruction };
 }

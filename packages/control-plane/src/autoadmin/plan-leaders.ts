@@ -2,13 +2,13 @@
 // partition has weight one; a busy one has more, up to five at full throughput. Periodically the live node with the
 // most weight hands some partitions to the nodes with the least.
 //
-// A transfer is requested only if it narrows the gap between the two nodes, so the result is stable; a group is left
-// alone for a while after a transfer, whether or not that succeeded; and a draining node hands over everything it
-// leads. A busy cluster on one machine does the opposite (colocate-leaders.ts).
+// A transfer is requested only if it is safe and narrows the gap between the two nodes, so the result is stable; a
+// group is left alone for a while after a transfer, whether or not that succeeded; and a draining node hands over all
+// it leads. A busy cluster on one machine does the opposite (colocate-leaders.ts).
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import type { Action } from "./action.ts";
 import { colocatesLeaders, planColocation } from "./colocate-leaders.ts";
-import { groupsByLeader, transferCandidates, isAtRest, transfer, type Led } from "./leaderships.ts";
+import { groupsByLeader, transferCandidates, isAtRest, isSafeTransfer, transfer, type Led } from "./leaderships.ts";
 import type { ClusterView } from "./observations.ts";
 
 /** The extra weight of a partition at full throughput. */
@@ -65,7 +65,7 @@ function bestMove(
         // Half the decrease in the sum of both nodes' squared weights. That sum always decreases, so balancing
         // terminates.
         const gain = weight * (weightOf(from) - successor - weight);
-        if (gain > (best?.gain ?? 0)) best = { led, from, to, gain };
+        if (gain > (best?.gain ?? 0) && isSafeTransfer(view, led, to)) best = { led, from, to, gain };
       }
     }
     if (best !== undefined) return best;

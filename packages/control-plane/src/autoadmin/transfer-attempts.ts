@@ -18,7 +18,7 @@ export class TransferAttempts {
   readonly #attemptsByGroup = new Map<number, Attempts>();
 
   note(group: number, to: number, now: number): void {
-    this.#attemptsByGroup.set(group, { count: this.count(group) + 1, lastAt: now, to });
+    this.#attemptsByGroup.set(group, { count: (this.#attemptsByGroup.get(group)?.count ?? 0) + 1, lastAt: now, to });
   }
 
   /** Forgets the attempts that have succeeded, and old ones. */
@@ -26,11 +26,6 @@ export class TransferAttempts {
     for (const [group, { lastAt, to }] of this.#attemptsByGroup) {
       if (groupOf(group).leader?.replica === to || now - lastAt >= rememberedMs) this.#attemptsByGroup.delete(group);
     }
-  }
-
-  /** Returns the number of attempts since the last success, including one in progress. */
-  count(group: number): number {
-    return this.#attemptsByGroup.get(group)?.count ?? 0;
   }
 
   /** Returns whether the last attempt may still succeed. */

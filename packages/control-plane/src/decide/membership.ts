@@ -33,7 +33,13 @@ export function decideStartReplacement(
   const configEpoch = record.configEpoch + 1;
   const add = node === 0 ? 0 : newReplicaId(configEpoch, node);
   const learners = add === 0 ? record.learners : [...record.learners, add];
-  return { effects: [putPartition({ ...record, configEpoch, learners, replacing: { remove, add } })], outcome: {} };
+  // An undo finds the moves of its drain by their cause, and the status those of the rebalancing.
+  const replacing = {
+    remove,
+    add,
+    ...((command.why === "drain" || command.why === "balance") && { why: command.why }),
+  };
+  return { effects: [putPartition({ ...record, configEpoch, learners, replacing })], outcome: {} };
 }
 
 function mayTakeReplica(state: ControlState, record: PartitionRecord, number: number): boolean {

@@ -49,7 +49,7 @@ export async function startFaultyCluster(seed: string, options: Partial<WorldOpt
     const Key = { id: { S: `key-${choices.integer(100)}` } };
     const input = kind === "write" ? { Item: Key } : { Key, ConsistentRead: kind === "strong read" };
     const sentAt = world.now();
-    const router = choices.pick([...world.routers.keys()]);
+    const router = choices.pick([...world.routers].flatMap(([name, { life }]) => (life === undefined ? [] : name)));
     const response = await world.request(
       router,
       kind === "write" ? "PutItem" : "GetItem",

@@ -65,6 +65,9 @@ export class Heartbeats {
       if (this.#served.has(node) || this.#outgoing.has(node)) continue;
       this.#sendWithHealth(node, []);
     }
+    for (const node of new Set(this.#context.health?.correspondents())) {
+      if (!this.#peers.has(node)) this.#sendWithHealth(node, []);
+    }
     this.#served.clear();
   }
 
@@ -102,6 +105,13 @@ export class Heartbeats {
   /** Returns whether the node has sent a message since `time`, and since its connection last broke. */
   hasRespondedSince(node: number, time: number): boolean {
     return !this.#disconnected.has(node) && (this.#lastHeard.get(node) ?? -Infinity) >= time;
+  }
+
+  /** Returns the nodes that have sent a message within an election timeout. */
+  recentlyHeard(): readonly number[] {
+    const { clock, limits } = this.#context;
+    const since = clock.now() - limits.electionTimeoutTicks * limits.tickMs;
+    return [...this.#lastHeard.keys()].filter((node) => this.hasRespondedSince(node, since));
   }
 
   /** Discounts a stall of this process, during which receiving nothing says nothing about other nodes. */

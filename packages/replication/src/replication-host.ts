@@ -32,7 +32,7 @@ import { maybeFailOver } from "./failover.ts";
 import { Flusher } from "./flusher.ts";
 import { type Group, membersOf } from "./group.ts";
 import { bootstrapTerm, GroupLifecycle } from "./group-lifecycle.ts";
-import { HealthMonitor, type HealthListener, type MeasuredDelays } from "./health/health-monitor.ts";
+import { HealthMonitor, type HealthListener, type MeasuredDelays, type SlowParts } from "./health/health-monitor.ts";
 import { LeaderEviction } from "./health/leader-eviction.ts";
 import { healthRanks, type AnnouncedHealth } from "./health/health-rank.ts";
 import { bestOf, successorsOf } from "./health/successors.ts";
@@ -132,6 +132,10 @@ export interface NodeReplicationHost extends ReplicationHost {
   delays(): MeasuredDelays | undefined;
   /** Returns this node's rank, unless it is healthy. */
   health(): AnnouncedHealth | undefined;
+  /** Returns undefined unless gray failures are detected. */
+  slowParts(): SlowParts | undefined;
+  /** Returns the nodes that have sent a message within an election timeout. */
+  heardNodes(): readonly number[];
   readonly agreedClock: AgreedClock;
   /** Throws if a group violates an invariant; for simulation, after any step. */
   checkInvariants(): void;
@@ -449,6 +453,14 @@ class Host implements NodeReplicationHost {
 
   health(): AnnouncedHealth | undefined {
     return this.#context.health?.announced;
+  }
+
+  slowParts(): SlowParts | undefined {
+    return this.#context.health?.slowParts();
+  }
+
+  heardNodes(): readonly number[] {
+    return this.#heartbeats.recentlyHeard();
   }
 
   checkInvariants(): void {

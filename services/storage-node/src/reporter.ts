@@ -6,7 +6,7 @@ import { healthRanks } from "@azimuth/replication/health/health-rank.ts";
 import { toHex } from "@azimuth/foundation/bytes.ts";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
-import { groupReportOf, type NodeReport } from "@azimuth/cluster/control/node-report.ts";
+import { groupReportOf, type LinkReport, type NodeReport } from "@azimuth/cluster/control/node-report.ts";
 import { ReportDeltaEncoder } from "@azimuth/cluster/control/report-changes.ts";
 import { isInDispute } from "@azimuth/model/archives/clock-disputes.ts";
 import { hasLiveRecovery } from "@azimuth/control-plane/decide/archives/clock-shifts.ts";
@@ -46,6 +46,7 @@ export interface ReporterDeps {
   identity(): Identity;
   tables(): Iterable<TableDefinition>;
   lacksSpace?(): boolean;
+  relayedLinks?(): NonNullable<LinkReport["relayed"]>;
   isMasking?(): boolean;
   isShifted?(): boolean;
   /** Returns undefined while the replicas are being opened. */
@@ -116,11 +117,7 @@ export function createReporter(deps: ReporterDeps): Reporter {
       .map((group) => idleReports.reportOf(group) ?? buildReport(group, replicas.get(group), damaged.has(group)))
       .filter((each) => each !== undefined);
     const { number: node, incarnation } = deps.identity();
-    const health = {
-      ...host.health(),
-      ...(deps.lacksSpace?.() === true && { lacksSpace: true }),
-      ...(deps.isShifted?.() === true && { isShifted: true }),
-    };
+    const health = healthOf(deps);
     const disputedTimes = host.agreedClock.dispute(() =>
       [...deps.tables()].filter(hasLiveRecovery).every(({ recovery }) => isInDispute(recovery)),
     );
@@ -146,5 +143,18 @@ export function createReporter(deps: ReporterDeps): Reporter {
       schedule();
     },
     start: () => clock.every(reportPeriodMs, report),
+  };
+}
+
+function healthOf(deps: ReporterDeps): Partial<NodeReport> {
+  const { host } = deps;
+  const { isDiskSlow = false, slowPeers: slow = [] } = host.slowParts() ?? {};
+  const relayed = deps.relayedLinks?.() ?? [];
+  return {
+    ...host.health(),
+    ...(deps.lacksSpace?.() === true && { lacksSpace: true }),
+    ...(deps.isShifted?.() === true && { isShifted: true }),
+    ...(isDiskSlow && { hasSlowDisk: true }),
+    links: { heard: host.heardNodes(), ...(slow.length > 0 && { slow }), ...(relayed.length > 0 && { relayed }) },
   };
 }

@@ -1,6 +1,7 @@
 // The status that a node shows to people: its replicas, its log and its disk, as GET /status returns it. The console
 // and `azimuth status` read it there; the node's metrics are computed from it.
 import type { Metered } from "@azimuth/capacity/partition-meter.ts";
+import type { PendingOperation } from "@azimuth/cluster/control/blockers.ts";
 import { degradationReason } from "@azimuth/cluster/events/describe-event.ts";
 import { controlGroup, type PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
 import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
@@ -79,6 +80,8 @@ export interface NodeStatus {
   /** The processes that the node reaches through another node. */
   readonly relayed?: readonly RelayedLink[] | undefined;
   readonly delays?: MeasuredDelays | undefined;
+  /** The unfinished drains and rebalancing. Only the leader of the control plane has them. */
+  readonly pendingOperations?: readonly PendingOperation[] | undefined;
 }
 
 /** Returns the name of a table, or "table/index" for a global index. */
@@ -167,6 +170,7 @@ export function nodeStatus(parts: {
   readonly degradation?: Degradation | undefined;
   readonly relayed?: NodeStatus["relayed"];
   readonly delays?: NodeStatus["delays"];
+  readonly pendingOperations?: NodeStatus["pendingOperations"];
 }): NodeStatus {
   const { config, identity, host, follower, replicas, logStore, disk, degradation } = parts;
   const groups = (host?.groups() ?? []).flatMap((group): NodeGroupStatus[] => {
@@ -216,6 +220,7 @@ export function nodeStatus(parts: {
     ...(parts.isShifted === true && { isShifted: true }),
     relayed: parts.relayed,
     delays: parts.delays,
+    pendingOperations: parts.pendingOperations,
     retiredNodes: [...follower.nodes()].filter(({ retired }) => retired === true).length,
   };
 }

@@ -421,6 +421,7 @@ class NodeProcess implements StorageNode {
       isShifted: isShifted(this.#deps),
       relayed: this.#relays?.relayedLinks(),
       delays: this.#opened?.host.delays(),
+      pendingOperations: this.#opened?.control.current()?.plane.pendingOperations(),
     });
   }
 

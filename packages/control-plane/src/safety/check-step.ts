@@ -153,9 +153,12 @@ function checkTransfer(view: ClusterView, { record: { partition }, to }: Transfe
     return [ofPartition(view, partition, "failed-transfer", leader.replica)];
   }
   const quorums = containing(quorumsOf({ view }, partition, leader.voters), to);
-  // The leader must also bring its successor up to date within an election timeout.
+  // The leader must also bring its successor up to date within an election timeout, unless it is degraded and resigns.
   const [pair] = quorumsOf({ view }, partition, [leader.replica, to]);
-  const ofLink = pair?.defects.filter(({ peer, effect }) => peer !== undefined && effect !== "relayed") ?? [];
+  const resigns = view.observations.reports.get(nodeOfReplica(leader.replica))?.report.isDegraded === true;
+  const ofLink = (pair?.defects ?? []).filter(
+    (defect) => defect.peer !== undefined && (isUnusable(defect) || (defect.effect === "slow" && !resigns)),
+  );
   return blockersOf(view, partition, "election", [...lacking(quorums, harmlessToElections), ...ofLink]);
 }
 

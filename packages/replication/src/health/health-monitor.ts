@@ -47,6 +47,12 @@ export interface MeasuredDelays {
   readonly roundTrips: readonly (RoundTrips & { readonly node: number })[];
 }
 
+/** What takes half an election timeout or more, so that an election which needs it may never end. */
+export interface SlowParts {
+  readonly isDiskSlow: boolean;
+  readonly slowPeers: readonly number[];
+}
+
 interface Peer {
   sample: HealthSample;
   receivedAt: number;
@@ -83,6 +89,8 @@ export class HealthMonitor {
   readonly #eventLoop = new RecentDelays();
   readonly #absences = new PeerAbsences();
   #isUnstable = false;
+  /** The peers at the end of the last period. A degraded node keeps them when it has none left. */
+  #lastPeers: ReadonlySet<number> = new Set();
   /** The delay that was evidence of a degradation in the latest period, or 0. */
   #evidenceMs = 0;
   #ticks = 0;
@@ -116,6 +124,28 @@ export class HealthMonitor {
     const roundTrips = [...this.#peerByNode].map(([node, { meter }]) => ({ node, ...meter.read() }));
     const syncs = { ...this.syncs.completed, pendingMs: this.syncs.pendingMs };
     return { syncs, roundTrips: roundTrips.filter(({ count }) => count > 0) };
+  }
+
+  /** Compares with a limit, unlike the rank, because it must also hold when most peers are slow or silent. */
+  slowParts(): SlowParts {
+    const limitMs = electionTimeoutMsOf(this.#deps.limits) / 2 + turnsPerDelay * this.#eventLoop.lastingMs;
+    const slowPeers = [...this.#peerByNode].filter(([, { roundTrips }]) => roundTrips.lastingMs >= limitMs);
+    return { isDiskSlow: this.syncs.delays.repeatedMs >= limitMs, slowPeers: slowPeers.map(([node]) => node) };
+  }
+
+  /**
+   * Returns the nodes that need samples even if they share no group with this one. A degraded node that was drained
+   * goes on measuring against its last peers, and they respond.
+   */
+  correspondents(): readonly number[] {
+    const nodes = this.degradation === undefined ? [] : [...this.#peers()];
+    for (const [node, { sample }] of this.#peerByNode) if (sample.isDegraded) nodes.push(node);
+    return nodes;
+  }
+
+  #peers(): ReadonlySet<number> {
+    const peers = this.#deps.peers();
+    return peers.size === 0 && this.degradation !== undefined ? this.#lastPeers : peers;
   }
 
   /** Returns the sample to send to a peer now. */
@@ -183,13 +213,14 @@ export class HealthMonitor {
 
   #endPeriod(): void {
     const lateMs = this.#eventLoop.currentMs;
+    this.#lastPeers = this.#peers();
     this.#eventLoop.endPeriod();
     this.syncs.endPeriod();
     const { samples, links } = this.#endPeriodOfPeers();
     this.#recentRoundTripMs = roundTripMsOf(links, "recentMs");
     this.#absences.endPeriod(this.#deps.peers());
     if (this.#isUnstable) this.#judgeStability();
-    const peerCount = this.#deps.peers().size;
+    const peerCount = this.#peers().size;
     const measure = this.degradation === undefined ? "lastingMs" : "repeatedMs";
     const own = { syncMs: this.syncs.delays[measure], roundTripMs: roundTripMsOf(links, measure) };
     // A silent peer counts against a degradation, but not in favour of a recovery.
@@ -213,7 +244,7 @@ export class HealthMonitor {
   /** Returns the samples of the peers that were heard recently, and the links that judge this node, by zone. */
   #endPeriodOfPeers(): { readonly samples: HealthSample[]; readonly links: RecentDelays[][] } {
     const { clock, limits, listener } = this.#deps;
-    const peers = this.#deps.peers();
+    const peers = this.#peers();
     const samples: HealthSample[] = [];
     const linksByZone = new Map<string | undefined, RecentDelays[]>();
     for (const [node, { sample, receivedAt, roundTrips }] of this.#peerByNode) {
@@ -269,7 +300,7 @@ export class HealthMonitor {
   /** While another node is faulty too, a degraded one is compared with what its peers took before. */
   #continuedEvidence(own: OwnDelays, peers: readonly HealthSample[]): Degradation | undefined {
     const { degradation } = this;
-    const isOnlyFault = peers.filter(({ isDegraded }) => !isDegraded).length === this.#deps.peers().size;
+    const isOnlyFault = peers.filter(({ isDegraded }) => !isDegraded).length === this.#peers().size;
     if (degradation === undefined || isOnlyFault) return undefined;
     const ms = degradation.cause === "slow-network" ? own.roundTripMs : own.syncMs;
     const isExplained = ms <= turnsPerDelay * this.#eventLoop.lastingMs;

@@ -196,6 +196,10 @@ function wireReporter(context: NodeContext, host: NodeReplicationHost, idleRepor
     identity: context.identity,
     tables: () => context.follower.tables(),
     lacksSpace: () => (context.opened()?.diskGuard?.status()?.room ?? "enough") !== "enough",
+    relayedLinks: () =>
+      (context.relays?.relayedLinks() ?? [])
+        .map(({ peer, via }) => ({ peer: context.names.numberOf(peer), via: context.names.numberOf(via) }))
+        .filter(({ peer }) => peer !== 0),
     replicas: () => context.opened()?.replicas,
     followTables: () => context.opened()?.housekeeping.followTables(),
     sendReadRate: (node, rate) => context.sendToNode(node, notice(readRateTopic, rate)),

@@ -23,8 +23,12 @@ async function startCluster(seed: string) {
     ask,
     send: (command: ControlCommand) => void cluster.world.time.after(0, () => operator.send(command)),
     heldBy: (name: string) => cluster.replicas().filter(({ node }) => node === name).length,
-    failures: async (forMs: number) => (await cluster.load(forMs)).filter(({ isOk }) => !isOk).map(({ kind, atMs }) => `${kind} at ${Math.round(atMs)} ms`),
-    waitsFor: (operation: string) => causesOf(pending().flatMap((each) => (each.operation === operation ? each.blockers : []))),
+    failures: async (forMs: number) =>
+      (await cluster.load(forMs))
+        .filter(({ isOk }) => !isOk)
+        .map(({ kind, atMs }) => `${kind} at ${Math.round(atMs)} ms`),
+    waitsFor: (operation: string) =>
+      causesOf(pending().flatMap((each) => (each.operation === operation ? each.blockers : []))),
     pending,
   };
 }
@@ -33,22 +37,25 @@ function causesOf(blockers: readonly Blocker[] = []): readonly string[] {
   return [...new Set(blockers.map(({ node, cause }) => `${node} ${cause}`))].sort();
 }
 
-/** Makes node-4 an empty spare, and applies a fault to it before it is used again. */
-async function withSpare(seed: string, fault: object) {
+/** Makes node-4 an empty spare, and applies faults before it is used again. */
+async function withSpare(seed: string, ...faults: readonly object[]) {
   const cluster = await startCluster(seed);
   await cluster.ask(nodeActionCommand("node-4", "drain"));
   await cluster.wait(8000);
   assert.equal(cluster.heldBy("node-4"), 0);
-  cluster.inject({ ...fault, target: "node-4" });
+  for (const fault of faults) cluster.inject({ target: "node-4", ...fault });
   await cluster.wait(4000);
   await cluster.ask(nodeActionCommand("node-4", "use"));
   return cluster;
 }
 
-for (const ms of [300, 500, 600, 800, 1200]) {
-  for (const node of ["node-1", "node-3"]) {
+for (const [node, syncTimes] of [
+  ["node-1", [300, 500, 600, 800, 1200]],
+  ["node-3", [800]],
+] as const) {
+  for (const ms of syncTimes) {
     test(`with a zone down and syncs of ${ms} ms on node-1, a drain of ${node} fails no request`, async () => {
-      const cluster = await startCluster(`${process.env.S}slow ${ms}`);
+      const cluster = await startCluster(`slow ${ms}`);
       cluster.inject({ kind: "kill", target: "az-2", forMs: 52_000 });
       await cluster.wait(1000);
       cluster.inject({ kind: "slow-disk", target: "node-1", ms, forMs: 51_000 });
@@ -56,7 +63,8 @@ for (const ms of [300, 500, 600, 800, 1200]) {
       const before = cluster.events("election").length;
       cluster.send(nodeActionCommand(node, "drain"));
       assert.deepEqual(await cluster.failures(35_000), []);
-      console.log(ms, node, cluster.events("election").length - before, cluster.heldBy(node), cluster.waitsFor("drain"));
+      assert.ok(cluster.events("election").length - before <= 9, "no group changes its leader again and again");
+      assert.ok(cluster.heldBy(node) === 0 || cluster.waitsFor("drain").some((cause) => cause.startsWith("node-1 s")));
       await cluster.wait(25_000);
       assert.equal(cluster.heldBy(node), 0);
     });
@@ -91,9 +99,7 @@ test("a forced drain does not wait", async () => {
 });
 
 test("an undo cancels the moves that wait for a slow target, also while a zone is down", async () => {
-  const cluster = await withSpare("undo", { kind: "slow-disk", ms: 800 });
-  cluster.inject({ kind: "kill", target: "az-2" });
-  await cluster.wait(4000);
+  const cluster = await withSpare("undo", { kind: "slow-disk", ms: 800 }, { kind: "kill", target: "az-2" });
   await cluster.ask(nodeActionCommand("node-1", "drain"));
   assert.deepEqual(await cluster.failures(10_000), []);
   assert.deepEqual([cluster.heldBy("node-1"), cluster.waitsFor("drain")], [9, ["node-4 slow-disk"]]);

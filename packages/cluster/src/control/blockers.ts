@@ -6,6 +6,8 @@ import { controlGroup } from "../map/cluster-map.ts";
 /** What is wrong with a node, with its replica, or with its link to `peer`. */
 export type NodeCause =
   | "down"
+  /** Other nodes hear it, but the control plane does not: its disk has stalled, or a link is cut. */
+  | "silent"
   /** The control plane's leader is new, or the node's last report is older than the question. */
   | "unreported"
   | "stopping"
@@ -69,6 +71,8 @@ function describeBlocker({ cause, node, peer, need, partitions }: Blocker): stri
   switch (cause) {
     case "down":
       return because("does not respond", `Bring ${node} back`);
+    case "silent":
+      return because("has stopped reporting", `Check the disk and the links of ${node}`);
     case "unreported":
       return because("has not reported its state yet", "Wait a moment");
     case "stopping":

@@ -1,7 +1,7 @@
 // Plans the next step of a replacement in progress (plan-replicas.ts), after asking whether that step is safe now.
 //
 // A replacement that cannot go on waits with its learner, on which no quorum depends. It is cancelled if its target is
-// lost, full or drained, if its drain is undone, and if it holds up a repair or a better target.
+// lost, full or drained, if its drain is undone, and if it holds up a repair, a split or a better target.
 import { buggify } from "@azimuth/foundation/buggify.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
 import type { Ring } from "@azimuth/placement/ring.ts";
@@ -13,11 +13,14 @@ import type { Blocker } from "@azimuth/cluster/control/blockers.ts";
 import type { GroupReport } from "@azimuth/cluster/control/node-report.ts";
 import type { NodeRecord, PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
 import { isReplaced } from "../decide/membership.ts";
-import { checkStep, ofPartition } from "../safety/check-step.ts";
+import { checkStep, withoutLeader } from "../safety/check-step.ts";
 import { command, type Action } from "./action.ts";
 import { isSafeTransfer, transfer } from "./leaderships.ts";
 import { checkPlacement, chooseTarget, isDrained, isForced, isRepair, type Move } from "./move-targets.ts";
 import type { ClusterView } from "./observations.ts";
+
+/** A larger copy can itself slow its target for a while, and would do the same to the next one. */
+const lightCopyBytesMax = 64 << 20;
 
 /** Without an action or blockers, an earlier step is still taking effect. */
 export interface NextStep {
@@ -41,7 +44,7 @@ export function planReplacement(
   if (freshest !== undefined && isReplaced(replacing, freshest.voters)) {
     return { action: recordMembership(view, record, freshest) };
   }
-  if (leader === undefined) return { blockers: [ofPartition(view, record.partition, "no-leader", remove || add)] };
+  if (leader === undefined) return { blockers: withoutLeader(view, record.partition, remove || add) };
   // The change is done, and is recorded once the followers have applied it. A further step would undo it.
   if (leader.joint || leader.voters.includes(add)) return {};
   const replacement = { record, remove, add, leader };
@@ -110,17 +113,18 @@ function successorOf(view: ClusterView, record: PartitionRecord, leader: GroupRe
   )[0]?.replica;
 }
 
-/** Returns whether a planned move keeps its group from a repair, or has a slow target while another would do. */
+/** Returns whether a planned move keeps its group from a repair or a split, or has a needlessly slow target. */
 function hasBetterMove(view: ClusterView, ring: Ring<NodeRecord>, replacement: Replacement): boolean {
   if (isRepair(view, replacement)) return false;
-  const { remove, add } = replacement;
+  const { remove, add, leader } = replacement;
+  if (leader.splitAt !== undefined) return true;
   const record = { ...replacement.record, learners: [] };
   const canMove = (voter: number): boolean => chooseTarget(view, ring, { record, remove: voter }).target !== undefined;
   if (record.voters.some((voter) => isRepair(view, { record, remove: voter }) && canMove(voter))) return true;
   const isTargetSlow = checkPlacement(view, replacement, nodeOfReplica(add)).some(
     ({ cause, need }) => need === "replica" && (cause === "slow-disk" || cause === "degraded"),
   );
-  return isTargetSlow && isDrained(view, remove) && canMove(remove);
+  return isTargetSlow && leader.bytes <= lightCopyBytesMax && isDrained(view, remove) && canMove(remove);
 }
 
 function cancel({ record: { partition, configEpoch }, leader, add }: Replacement): NextStep {

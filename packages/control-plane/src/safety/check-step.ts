@@ -8,8 +8,8 @@ import type { PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
 import { unreachable } from "@azimuth/foundation/assert.ts";
 import { nodeOfReplica, replicaIdOf } from "@azimuth/replication/host-api.ts";
 import type { ClusterView } from "../autoadmin/observations.ts";
-import { defectsOfNode, defectsOfReplica, type Defect, type Effect, type Situation } from "./defects.ts";
-import { containing, isUnusable, lacking, quorumsOf, works, worsening } from "./quorums.ts";
+import { defectsOfNode, defectsOfReplica, isHeard, type Defect, type Effect, type Situation } from "./defects.ts";
+import { containing, isUnusable, lacking, quorumsOf, worsening } from "./quorums.ts";
 
 /** `nodes` and `node` are node numbers. `add`, `remove` and `to` are replica ids, where 0 means none. */
 export type PlannedStep = Stop | Placement | VoterChange | Transfer;
@@ -65,7 +65,8 @@ export function checkStep(view: ClusterView, step: PlannedStep): readonly Blocke
 }
 
 function checkStop(view: ClusterView, { nodes, reportedSince }: Stop): readonly Blocker[] {
-  const stopped = new Set(nodes.filter((node) => !isGone(view, node)));
+  // A node whose disk has stalled stops reporting, but still confirms reads.
+  const stopped = new Set(nodes.filter((node) => !view.isSilent(node) || isHeard(view, node)));
   const relaysForOthers = [...view.observations.reports.values()].some(({ report }) =>
     report.links?.relayed?.some(({ via }) => stopped.has(via)),
   );
@@ -74,13 +75,6 @@ function checkStop(view: ClusterView, { nodes, reportedSince }: Stop): readonly 
       .filter((voters) => relaysForOthers || voters.some((voter) => stopped.has(nodeOfReplica(voter))))
       .flatMap((voters) => checkStopIn({ view, stopped, reportedSince }, record.partition, voters)),
   );
-}
-
-/** Returns whether a node serves nobody. One whose disk has stalled stops reporting, but still confirms reads. */
-function isGone(view: ClusterView, node: number): boolean {
-  const hears = ([other, { report }]: [number, { report: { links?: { heard: readonly number[] } } }]): boolean =>
-    !view.isSilent(other) && report.links?.heard.includes(node) === true;
-  return view.isSilent(node) && ![...view.observations.reports].some(hears);
 }
 
 /** Returns the group's voters, and those that a replacement in progress may give it at any moment. */
@@ -104,17 +98,21 @@ function checkStopIn(situation: Situation, group: number, voters: readonly numbe
   if (after.length === 0) return [ofPartition(view, group, "too-few-replicas", serving)];
   const missing = blockersOf(view, group, "quorum", lacking(after, ["slow", ...harmlessToElections]));
   if (missing.length > 0) {
-    // Replicas that are behind or unreported soon work again, and a leader proves that the group has a quorum.
-    const isLost = leader === undefined && !before.some(works) && missing.every(({ cause }) => cause !== "unreported");
+    // Nodes that do not report may still form a quorum, and a leader proves that there is one.
+    const isLost = leader === undefined && !before.some(({ defects }) => defects.filter(isUnusable).every(mayWork));
     return isLost ? [ofPartition(view, group, "no-quorum", serving)] : missing;
   }
   // Without a leader, nothing says which replicas are behind.
-  if (leader === undefined) return [ofPartition(view, group, "no-leader", serving)];
+  if (leader === undefined) return withoutLeader(view, group, serving);
   const worse = blockersOf(view, group, "quorum", worsening(before, after, ["mild"]));
   if (worse.length > 0) return worse;
   return isStopped(leader.replica)
     ? blockersOf(view, group, "election", lacking(after, harmlessToElections))
     : blockersOf(view, group, "quorum", lacking(containing(after, leader.replica), ["slow", ...harmlessToElections]));
+}
+
+function mayWork({ cause }: Defect): boolean {
+  return cause === "unreported" || cause === "silent" || cause === "stopping";
 }
 
 function checkPlacement(view: ClusterView, { record, node, remove, isRepair }: Placement): readonly Blocker[] {
@@ -132,7 +130,7 @@ function checkVoterChange(situation: Situation, change: Omit<VoterChange, "kind"
   const { record, add, remove } = change;
   const { partition } = record;
   const { leader } = view.group(partition);
-  if (leader === undefined) return [ofPartition(view, partition, "no-leader", remove || add)];
+  if (leader === undefined) return withoutLeader(view, partition, remove || add);
   const own = add === 0 ? [] : defectsOfReplica(situation, partition, add);
   const unfit = own.filter((defect) => isUnusable(defect) || defect.effect === "full");
   if (unfit.length > 0) return blockersOf(view, partition, "replica", unfit);
@@ -141,14 +139,20 @@ function checkVoterChange(situation: Situation, change: Omit<VoterChange, "kind"
   // A further voter takes no quorum away that the group could keep for long: it lacks a replica.
   const worse = worsening(before, after, remove === 0 ? ["slow", "relayed", "mild"] : []);
   if (worse.length > 0) return blockersOf(view, partition, "quorum", worse);
-  if (leader.replica === remove) return blockersOf(view, partition, "election", lacking(after, harmlessToElections));
+  if (leader.replica === remove) {
+    // A degraded node of version 0.8 hands over in the middle of the change, when the old voters must elect too.
+    const report = view.observations.reports.get(nodeOfReplica(remove))?.report;
+    const electing = report?.links === undefined && report?.isDegraded === true ? [after, before] : [after];
+    const slow = electing.flatMap((quorums) => lacking(quorums, harmlessToElections));
+    return blockersOf(view, partition, "election", slow);
+  }
   const [ledBefore, ledAfter] = [containing(before, leader.replica), containing(after, leader.replica)];
   return blockersOf(view, partition, "quorum", worsening(ledBefore, ledAfter, ["slow", ...harmlessToElections]));
 }
 
 function checkTransfer(view: ClusterView, { record: { partition }, to }: Transfer): readonly Blocker[] {
   const { leader } = view.group(partition);
-  if (leader === undefined) return [ofPartition(view, partition, "no-leader", to)];
+  if (leader === undefined) return withoutLeader(view, partition, to);
   if (view.observations.transfers?.isBackingOff(partition, view.now) === true) {
     return [ofPartition(view, partition, "failed-transfer", leader.replica)];
   }
@@ -160,6 +164,14 @@ function checkTransfer(view: ClusterView, { record: { partition }, to }: Transfe
     (defect) => defect.peer !== undefined && (isUnusable(defect) || (defect.effect === "slow" && !resigns)),
   );
   return blockersOf(view, partition, "election", [...lacking(quorums, harmlessToElections), ...ofLink]);
+}
+
+/** Returns the blockers of a group of which no leader reports. Its followers may know one that is silent. */
+export function withoutLeader(view: ClusterView, group: number, replica: number): readonly Blocker[] {
+  const named = [...view.group(group).byReplica.values()]
+    .filter((report) => report.leader !== 0 && !view.isSilent(nodeOfReplica(report.replica)))
+    .flatMap(({ leader }) => defectsOfNode({ view }, nodeOfReplica(leader)).filter(isUnusable));
+  return named.length > 0 ? blockersOf(view, group, "quorum", named) : [ofPartition(view, group, "no-leader", replica)];
 }
 
 function votersAfter(

@@ -39,7 +39,7 @@ export function defectsOfNode({ view, stopped, reportedSince = -Infinity }: Situ
   const unusable = (cause: NodeCause): Defect[] => [{ effect: "unusable", cause, node }];
   const received = view.observations.reports.get(node);
   if (stopped?.has(node) === true || view.isStopping(node)) return unusable("stopping");
-  if (view.isSilent(node) || view.isDead(node)) return unusable("down");
+  if (view.isSilent(node) || view.isDead(node)) return unusable(isHeard(view, node) ? "silent" : "down");
   if (received === undefined || received.receivedAt < reportedSince) return unusable("unreported");
   const { report } = received;
   const rank = rankOf(report);
@@ -49,6 +49,14 @@ export function defectsOfNode({ view, stopped, reportedSince = -Infinity }: Situ
   else if (rank >= healthRanks.verySlow) defects.push({ effect: "slow", cause: "degraded", node });
   else if (rank > healthRanks.healthy) defects.push({ effect: "mild", cause: "degraded", node });
   return defects;
+}
+
+/** Returns whether a node that reports has heard this one. */
+export function isHeard(view: ClusterView, node: number): boolean {
+  for (const [other, { report }] of view.observations.reports) {
+    if (report.links?.heard.includes(node) === true && !view.isSilent(other)) return true;
+  }
+  return false;
 }
 
 /** Returns the defects of a replica, including those of its node. */

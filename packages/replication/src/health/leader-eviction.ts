@@ -8,7 +8,7 @@ import type { ReplicaId } from "@azimuth/raft/types.ts";
 import type { Group } from "../group.ts";
 import type { HostContext } from "../host-context.ts";
 import type { HealthMonitor } from "./health-monitor.ts";
-import { quorumRank } from "./health-rank.ts";
+import { healthRanks, quorumRank } from "./health-rank.ts";
 import { bestOf, successorsOf } from "./successors.ts";
 
 /** The election timeouts after which a leader gives up on a regular transfer, and resigns. */
@@ -68,10 +68,13 @@ export class LeaderEviction {
   /** Returns one of the best successors. The choice varies by group, which spreads the load. */
   #successorOf(group: Group): ReplicaId | undefined {
     const successors = successorsOf(group, this.#health);
-    const othersRank = quorumRank(
-      successors.map(({ rank }) => rank),
-      group.raft.config.voters.length,
-    );
+    const { voters, votersOutgoing } = group.raft.config;
+    const rankAmong = (members: readonly ReplicaId[]): number => {
+      const ranks = successorsOf(group, this.#health, members).map(({ rank }) => rank);
+      return members.length === 0 ? healthRanks.healthy : quorumRank(ranks, members.length);
+    };
+    // During a change of members, a successor also needs the votes of the old ones.
+    const othersRank = Math.max(rankAmong(voters), rankAmong(votersOutgoing));
     if (othersRank >= this.#health.rank) return undefined;
     const requested = successors.find(({ replica }) => replica === this.#requestedByGroup.get(group));
     if (requested !== undefined && requested.rank <= othersRank) return requested.replica;

@@ -11,13 +11,16 @@ export interface Successor {
   readonly rank: number;
 }
 
-/** Returns the other voters that follow the leader. */
-export function successorsOf({ raft }: Group, health: HealthMonitor | undefined): Successor[] {
+/** Returns the others among `voters` that follow the leader. */
+export function successorsOf(
+  { raft }: Group,
+  health: HealthMonitor | undefined,
+  voters = raft.config.voters,
+): Successor[] {
   return raft
     .progress()
     .filter(
-      ({ replica, active, state }) =>
-        replica !== raft.id && active && state !== "snapshot" && raft.config.voters.includes(replica),
+      ({ replica, active, state }) => replica !== raft.id && active && state !== "snapshot" && voters.includes(replica),
     )
     .map(({ replica, match }) => ({
       replica,

@@ -59,9 +59,9 @@ export const mutationsOnceDrawn: readonly Mutation[] = [
   },
   {
     name: "replace a missing replica in a zone that already has one",
-    file: "packages/control-plane/src/autoadmin/plan-replicas.ts",
-    from: "replacementCandidates(view.state, ring, record, { remove: 0, replicas, rankOf })",
-    to: "replacementCandidates(view.state, ring, record, { remove: 1, replicas, rankOf })",
+    file: "packages/control-plane/src/autoadmin/move-targets.ts",
+    from: "const rules = { remove, ",
+    to: "const rules = { remove: remove || 1, ",
   },
   {
     name: "accept a pagination token from a table that had another key schema",

@@ -395,9 +395,9 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "remove a replica before its replacement is added",
-    file: `${control}/autoadmin/plan-replicas.ts`,
-    from: '  if (add === 0) return change(leader, [{ kind: "remove", replica: remove }]);',
-    to: '  if (add !== remove) return change(leader, [{ kind: "remove", replica: remove }]);',
+    file: `${control}/autoadmin/replacement-steps.ts`,
+    from: 'change(leader, [{ kind: "add-learner", replica: add }])',
+    to: 'change(leader, [{ kind: "remove", replica: remove }])',
   },
   {
     name: "retry a lost write as a first attempt",
@@ -461,9 +461,9 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "promote a learner that has not caught up",
-    file: `${control}/autoadmin/plan-replicas.ts`,
-    from: "  if (!hasCaughtUp(view, leader, add)) return undefined;",
-    to: "",
+    file: `${control}/autoadmin/replacement-steps.ts`,
+    from: 'checkStep(view, { kind: "change-voters", record, add, remove });',
+    to: "[] as Blocker[];",
   },
   {
     name: "let an old report undo a recorded membership",
@@ -498,18 +498,18 @@ export const mutations: readonly Mutation[] = [
   {
     name: "let stalled replacements block others",
     file: `${control}/autoadmin/plan-replicas.ts`,
-    from: "replaced.filter((record) => view.group(record.partition).leader !== undefined).length;",
-    to: "replaced.length;",
-  },
-  {
-    name: "continue a replacement that the leader has completed",
-    file: `${control}/autoadmin/plan-replicas.ts`,
-    from: "  if (leader.voters.includes(add)) return undefined;\n",
+    from: "    if (view.group(record.partition).leader === undefined) continue;\n",
     to: "",
   },
   {
+    name: "continue a replacement that the leader has completed",
+    file: `${control}/autoadmin/replacement-steps.ts`,
+    from: "leader.joint || leader.voters.includes(add)",
+    to: "leader.joint",
+  },
+  {
     name: "record a membership that only the leader knows",
-    file: `${control}/autoadmin/plan-replicas.ts`,
+    file: `${control}/autoadmin/replacement-steps.ts`,
     from: "  if (knowing.length * 2 <= seen.voters.length) return undefined;",
     to: "  if (knowing.length === 0) return undefined;",
   },

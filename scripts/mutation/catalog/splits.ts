@@ -90,15 +90,15 @@ export const mutationsOfSplits: readonly Mutation[] = [
   },
   {
     name: "record a change of membership before a split that came before it",
-    file: "packages/control-plane/src/autoadmin/plan-replicas.ts",
+    file: "packages/control-plane/src/autoadmin/replacement-steps.ts",
     from: "  if (record.splitting !== undefined && seen.lastSplit?.child === record.splitting.child) return undefined;",
     to: "",
   },
   {
     name: "delay replacing a lost replica while a split is blocked",
     file: "packages/control-plane/src/autoadmin/plan-replicas.ts",
-    from: "  return mayStart ? planRepair(",
-    to: "  return mayStart && record.splitting === undefined ? planRepair(",
+    from: '  if (allowance === "none") return',
+    to: '  if (allowance === "none" || record.splitting !== undefined) return',
   },
   {
     name: "mark an index as built while a split's child is unrecorded",

@@ -44,10 +44,10 @@ export interface Blocker {
   readonly partitions: readonly number[];
 }
 
-/** A drain that has replicas left, or a rebalancing that is due. Without blockers it is making progress. */
+/** A drain that has replicas left, a shift that has leaders left, or a due rebalancing. Only blockers halt it. */
 export interface PendingOperation {
-  readonly operation: "drain" | "rebalance";
-  /** The node that is drained, or that is to receive replicas. */
+  readonly operation: "drain" | "shift" | "rebalance";
+  /** The node that is drained or shifted, or that is to receive replicas. */
   readonly node: string;
   readonly blockers: readonly Blocker[];
 }

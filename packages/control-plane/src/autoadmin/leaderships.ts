@@ -38,6 +38,11 @@ function isOnDrainingNode(view: ClusterView, leader: GroupReport): boolean {
   return view.state.nodes.get(nodeOfReplica(leader.replica))?.state === "draining";
 }
 
+/** Returns whether an operator has shifted the leaders away from a node (plan-shift.ts). */
+export function isShifted({ observations }: ClusterView, node: number): boolean {
+  return observations.reports.get(node)?.report.isShifted === true;
+}
+
 /** Returns whether the group has had no recent transfer, and has no membership change, split or copy in progress. */
 export function isAtRest(view: ClusterView, { record, leader }: Led): boolean {
   const last = view.observations.lastTransferByGroup.get(record.partition);
@@ -63,6 +68,7 @@ export function transferCandidates(view: ClusterView, { leader }: Led): readonly
         active &&
         leader.voters.includes(replica) &&
         view.isLive(nodeOfReplica(replica)) &&
+        !isShifted(view, nodeOfReplica(replica)) &&
         match + view.options.caughtUpLagMax >= leader.lastIndex,
     )
     .map(({ replica }) => replica);

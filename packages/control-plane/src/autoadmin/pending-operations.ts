@@ -1,5 +1,5 @@
-// Says what drains and rebalancing wait for, for the status and for dry runs. It asks the planners' own functions, so
-// the answer is the reason for which they plan no step.
+// Says what drains, shifts and rebalancing wait for, for the status and for dry runs. It asks the planners' own
+// functions, so the answer is the reason for which they plan no step.
 import { mergeBlockers, type Blocker, type PendingOperation } from "@azimuth/cluster/control/blockers.ts";
 import type { NodeRecord, PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
 import { replicaOn } from "@azimuth/cluster/map/replica-fate.ts";
@@ -9,6 +9,7 @@ import { isMentioned } from "../decide/node.ts";
 import { chooseTarget } from "./move-targets.ts";
 import type { ClusterView } from "./observations.ts";
 import { pendingRebalancing } from "./plan-rebalance.ts";
+import { pendingShifts } from "./plan-shift.ts";
 import { planReplacement } from "./replacement-steps.ts";
 
 export function pendingOperations(view: ClusterView): readonly PendingOperation[] {
@@ -25,7 +26,7 @@ export function pendingOperations(view: ClusterView): readonly PendingOperation[
       return node === undefined || blockers.length === 0 ? [] : [{ operation: "rebalance" as const, node, blockers }];
     });
   // Replicas are rebalanced one at a time, so a move that waits holds up all others.
-  return [...drains, ...(heldUp.length > 0 ? heldUp : pendingRebalancing(view, ring))];
+  return [...drains, ...pendingShifts(view), ...(heldUp.length > 0 ? heldUp : pendingRebalancing(view, ring))];
 }
 
 /** Returns what keeps replicas from leaving a node, whether or not it is draining yet. */

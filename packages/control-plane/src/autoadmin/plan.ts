@@ -8,6 +8,7 @@ import { planArchives } from "./plan-archives.ts";
 import { planLeaders } from "./plan-leaders.ts";
 import { planNodes } from "./plan-nodes.ts";
 import { planReplicas } from "./plan-replicas.ts";
+import { planShift } from "./plan-shift.ts";
 import { planSplits } from "./plan-splits.ts";
 import { planTables } from "./plan-tables.ts";
 
@@ -16,5 +17,7 @@ export function plan(view: ClusterView, ofPartitions = planPartitions(view)): re
 }
 
 export function planPartitions(view: ClusterView): readonly Action[] {
-  return [...planSplits(view), ...planReplicas(view), ...planLeaders(view)];
+  const shifted = planShift(view);
+  // Balancing could choose another successor for the same group.
+  return [...planSplits(view), ...planReplicas(view), ...(shifted.length > 0 ? shifted : planLeaders(view))];
 }

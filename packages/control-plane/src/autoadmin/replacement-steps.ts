@@ -15,7 +15,7 @@ import type { NodeRecord, PartitionRecord } from "@azimuth/cluster/map/cluster-m
 import { isReplaced } from "../decide/membership.ts";
 import { checkStep, withoutLeader } from "../safety/check-step.ts";
 import { command, type Action } from "./action.ts";
-import { isSafeTransfer, transfer } from "./leaderships.ts";
+import { isSafeTransfer, isShifted, transfer } from "./leaderships.ts";
 import { checkPlacement, chooseTarget, isDrained, isForced, isRepair, type Move } from "./move-targets.ts";
 import type { ClusterView } from "./observations.ts";
 
@@ -108,8 +108,10 @@ function successorOf(view: ClusterView, record: PartitionRecord, leader: GroupRe
     announcedRankOf(view.observations.reports.get(nodeOfReplica(other.replica))?.report),
   );
   const safe = accepted.filter(({ replica }) => isSafeTransfer(view, { record }, replica));
+  const shifted = ({ replica }: { readonly replica: number }): number =>
+    Number(isShifted(view, nodeOfReplica(replica)));
   return healthiest(safe, (other) => view.rankOf(nodeOfReplica(other.replica))).toSorted(
-    (left, right) => right.match - left.match,
+    (left, right) => shifted(left) - shifted(right) || right.match - left.match,
   )[0]?.replica;
 }
 

@@ -9,6 +9,7 @@
 // for a tenth of that interval, and share the next plan. A change of a node's health never waits.
 import type { Action } from "./action.ts";
 import { colocatesLeaders } from "./colocate-leaders.ts";
+import { isShifted } from "./leaderships.ts";
 import type { ClusterView } from "./observations.ts";
 
 const intervalMsPerPartition = 4;
@@ -64,6 +65,11 @@ export class SettledPartitions {
 }
 
 function healthOf(view: ClusterView): string {
-  const nodes = [...view.state.nodes.keys()].map((node) => [view.isLive(node), view.isDead(node), view.rankOf(node)]);
+  const nodes = [...view.state.nodes.keys()].map((node) => [
+    view.isLive(node),
+    view.isDead(node),
+    view.rankOf(node),
+    isShifted(view, node),
+  ]);
   return [colocatesLeaders(view), nodes].join();
 }

@@ -53,9 +53,10 @@ test("seeds give every built-in incident, and all have the same load and begin a
     "packet-loss",
     "broken-link",
   ]);
-  assert.deepEqual(from(drawnSeeds.first, 10).map(incidentOf).sort(), drawnIncidents(true));
+  assert.deepEqual(from(drawnSeeds.first, 11).map(incidentOf).sort(), drawnIncidents(true));
+  assert.deepEqual([...from(5_000_000_001, 10).map(incidentOf), "gray-zone"].sort(), drawnIncidents(true));
   const plans = await Promise.all(
-    [...from(1, 14), ...from(drawnSeeds.first, 10)].map((seed) => plan(builtIn(`${incidentOf(seed)}.yaml`), seed)),
+    [...from(1, 14), ...from(drawnSeeds.first, 11)].map((seed) => plan(builtIn(`${incidentOf(seed)}.yaml`), seed)),
   );
   assert.deepEqual([...new Set(plans.map(({ drill }) => `${drill.name}.yaml`))].sort(), readdirSync(folder).sort());
   for (const { drill, steps } of plans) {
@@ -197,7 +198,7 @@ test("clients with a mean latency of seconds have not recovered, and were affect
   assert.deepEqual(
     [50_000, 70_000].map(
       (now) =>
-        runningView(slowed({ ...lossy, seconds: lossy.seconds.slice(0, now / 1_000) }, 1_500, 45, 55), now, true)
+        runningView(slowed({ ...lossy, seconds: lossy.seconds.slice(0, now / 1_000) }, 1_500, 45, 55), now)
           .areClientsAffected,
     ),
     [true, false],
@@ -281,7 +282,7 @@ test("the times count from the fault, and ignore early guesses and unrelated ale
   );
   assert.match(
     debriefMarkdown(buildDebrief(record)),
-    /^# Debrief: \\<b\\>[^]*00:01:00Z Mitigation: Shift traffic away from az-1/,
+    /^# Debrief: \\<b\\>[^]*00:01:00Z Mitigation: Shift away from az-1/,
   );
   assert.equal(buildDebrief({ ...record, answers: [{ ...record.answers[0]!, at: 1_000 }] }).times[2]!.ms, null);
 });
@@ -375,9 +376,7 @@ test("the debrief counts the drill's outages from the fault, omits its doubts, a
 test("a cluster that is too small for a mitigation says so, and what a larger one allows", () => {
   const local = placesOf({ nodes: members("node", 3), routers: [{ name: "router-1", zone: null, http: "" }] });
   const unavailable = [local, places].map((each) =>
-    runningView(recordOf({ places: each }), 0, false).mitigations.flatMap(({ name, unmetNeed }) =>
-      unmetNeed ? name : [],
-    ),
+    runningView(recordOf({ places: each }), 0).mitigations.flatMap(({ name, unmetNeed }) => (unmetNeed ? name : [])),
   );
   assert.deepEqual(unavailable, [["drain"], []]);
   assert.match(
@@ -402,11 +401,8 @@ test("neither a slow start nor fast failures distort the debrief's latencies", (
 
 test("the page says why clients without a failure count as affected", () => {
   const record = slowed(recordOf({}), 250, 115, 116);
-  assert.match(
-    runningView(record, 120_000, true).clients,
-    /0 of .* still affected, because it reached 250 ms in one of/,
-  );
-  assert.doesNotMatch(runningView(recordOf({}), 120_000, true).clients, /affected/);
+  assert.match(runningView(record, 120_000).clients, /0 of .* still affected, because it reached 250 ms in one of/);
+  assert.doesNotMatch(runningView(recordOf({}), 120_000).clients, /affected/);
 });
 
 test("the timeline joins the label sets of an alert, and ends a fault when its restart has ended", () => {
@@ -425,7 +421,7 @@ test("the timeline joins the label sets of an alert, and ends a fault when its r
 
 test("only hints depend on the hidden fault", () => {
   const [before, during] = [recordOf({}), recordOf({ name: "other", faults: [fault("full-disk", "node-5")] })];
-  assert.deepEqual(runningView(during, 30_000, true), runningView(before, 30_000, true));
+  assert.deepEqual(runningView(during, 30_000), runningView(before, 30_000));
   assert.match(nextHint(before, ["Own."])!, /^Nothing is wrong yet/);
   for (const text of ["Own.", "Compare the disks of the nodes.", "Look at az-2.", "A node reports no free space."]) {
     assert.equal(nextHint(during, ["Own."]), text);

@@ -2,7 +2,7 @@
 import { seedMax } from "@azimuth/faults/catalog.ts";
 import { createSeededRandom, type Random } from "@azimuth/foundation/random.ts";
 
-/** Classes have noted their seeds, so neither the members nor the order of these two lists may change. */
+/** Classes have noted their seeds, so neither the members nor the order of these three lists may change. */
 const ofLowSeeds = [
   "broken-link",
   "dead-node",
@@ -31,12 +31,13 @@ const ofHighSeeds = [
   "slow-disk",
   "slow-quorum",
 ];
-/** Only a shift mitigates these. */
+const ofDrawnSeeds = [...ofHighSeeds, "gray-zone"].toSorted();
+/** Only a shift of traffic to other routers mitigates these. */
 const needingBalancer = ["lost-responses", "router-errors"];
 
 export const incidentSeedMax = 9_999_999_999;
-/** A drawn seed is above those of the first list, and has few enough other digits to be read out to a class. */
-export const drawnSeeds = { first: 5_000_000_001, count: 99_990 } as const;
+/** A drawn seed is above those of the first two lists, and has few enough other digits to be read out to a class. */
+export const drawnSeeds = { first: 6_600_000_001, count: 99_990 } as const;
 
 export function isIncidentSeed(value: unknown): value is number {
   return typeof value === "number" && Number.isInteger(value) && value >= 0 && value <= incidentSeedMax;
@@ -44,14 +45,14 @@ export function isIncidentSeed(value: unknown): value is number {
 
 /** Of N incidents, the seeds 1 to N give each once, and so do the next N in another order. */
 export function incidentOf(seed: number): string {
-  const names = seed <= seedMax ? ofLowSeeds : ofHighSeeds;
+  const names = seed <= seedMax ? ofLowSeeds : seed < drawnSeeds.first ? ofHighSeeds : ofDrawnSeeds;
   const round = Math.ceil(seed / names.length);
   return createSeededRandom(`incidents ${round}`).shuffle([...names])[seed % names.length] as string;
 }
 
 /** Returns the incidents of the random draw. */
 export function drawnIncidents(hasBalancer: boolean): readonly string[] {
-  return ofHighSeeds.filter((name) => hasBalancer || !needingBalancer.includes(name));
+  return ofDrawnSeeds.filter((name) => hasBalancer || !needingBalancer.includes(name));
 }
 
 /** `played` has the incidents of the current round, oldest first. A new round does not begin with the latest one. */

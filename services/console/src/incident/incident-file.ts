@@ -3,7 +3,7 @@ import { isCatalogFault, withStartTimes, type Drill } from "@azimuth/drills/spec
 import { readDrillRoot } from "@azimuth/drills/spec/file/drill-file.ts";
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import { quantity } from "@azimuth/runs/file/quantity-fields.ts";
-import { DrillFileError, Fields } from "@azimuth/runs/file/yaml-fields.ts";
+import { DrillFileError, Fields, readBoolean } from "@azimuth/runs/file/yaml-fields.ts";
 import { readYamlFile } from "@azimuth/runs/file/yaml-file.ts";
 import { refusalOf } from "../control/drill-document.ts";
 import { causeOf, diagnosableFaults, type CauseName } from "./causes.ts";
@@ -13,6 +13,8 @@ export interface IncidentFile {
   readonly drill: Drill;
   /** The longest random wait between the steady state and the steps. */
   readonly withinMs: number;
+  /** Whether the cluster may mask gray failures during the incident. */
+  readonly isMasking: boolean;
   /** The author's hints, which come before those of the causes. */
   readonly hints: readonly string[];
   readonly steps: readonly IncidentStep[];
@@ -63,6 +65,7 @@ function readIncident(drill: Drill, fields: Fields, mystery: Fields | undefined)
   if (surge !== undefined) steps.push(readSurge(surge));
   const withinMs = (mystery && quantity("time", "0s", "10min")(mystery, "within")) ?? withinMsDefault;
   const hints = mystery?.read("hints", "a list of sentences", readSentences) ?? [];
+  const isMasking = mystery?.read("masking", "true or false", readBoolean) ?? true;
   mystery?.end();
   if (steps.length === 0 || steps.length > stepsMax) {
     throw fields.error("steps", `an incident has 1 to ${stepsMax} steps, including a surge`);
@@ -70,7 +73,7 @@ function readIncident(drill: Drill, fields: Fields, mystery: Fields | undefined)
   if (steps.some(({ atMs, forMs }) => drill.steadyMs + withinMs + atMs + forMs > lengthMinutesMax * 60_000)) {
     throw fields.error("steps", `an incident lasts ${lengthMinutesMax} minutes at most`);
   }
-  return { drill, withinMs, hints, steps };
+  return { drill, withinMs, isMasking, hints, steps };
 }
 
 function readSurge(fields: Fields): IncidentStep {

@@ -73,7 +73,7 @@ export class IncidentManager {
   get view(): IncidentView {
     const record = this.#record;
     if (record === undefined) return { state: "none" };
-    if (record.ended === null) return runningView(record, this.now, this.#cluster.balancer !== undefined);
+    if (record.ended === null) return runningView(record, this.now);
     const kept = this.#debriefs.get(record.id) ?? debriefOf(record);
     return this.#endedView(kept, record.isCleanedUp ? "ended" : "healing");
   }

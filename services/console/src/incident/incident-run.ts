@@ -31,7 +31,8 @@ import type { IncidentPlan, PlannedStep } from "./plan-incident.ts";
 const pollEveryMs = 2_000;
 const earlierAlertsMsMax = 40_000;
 const injectionsMax = 5;
-const shiftMs = 3_600_000;
+/** A time beyond the end of any incident, which ends its shifts and the pause of the masking. */
+const untilEndMs = 3_600_000;
 const jobTimeoutMs = 6_000;
 
 export class IncidentRun {
@@ -152,7 +153,7 @@ export class IncidentRun {
       case "drain":
         return changeNode(this.#deps, this.#cluster, { name: target, action: name });
       case "shift":
-        return this.#inject({ kind: name, target, forMs: shiftMs });
+        return this.#inject({ kind: name, target, forMs: untilEndMs });
       case "pause-job":
         this.#job.stop();
         for (const fault of this.record.faults) {
@@ -185,6 +186,7 @@ export class IncidentRun {
       isOfMeanwhile: ({ spec }) =>
         spec.kind === "restart" ||
         spec.kind === "shift" ||
+        (spec.kind === "pause-masking" && !this.plan.isMasking) ||
         (isCatalogFault(spec) && [...this.#idByFault.values()].includes(nameOf(spec))),
     }));
     void this.#job.run(clock, new ServiceClient(deps, this.#service, "batch-job", jobTimeoutMs));
@@ -199,6 +201,7 @@ export class IncidentRun {
   async #runSteps(): Promise<void> {
     this.#hasBegunSteps = true;
     await this.#untilAlertsEnd();
+    if (!this.plan.isMasking && !this.#ending.isOver) await this.#pauseMasking();
     await Promise.all(this.plan.steps.map((step) => this.#runStep(step)));
     this.end("The incident ended by itself, because it had no step left.");
     // The drill heals next, which must include a shift that is still on its way.
@@ -212,6 +215,14 @@ export class IncidentRun {
     while (!this.#ending.isOver && clock.now() < until && signals.history.some(({ end }) => end === null)) {
       await sleep(clock, 1_000, this.#ending);
     }
+  }
+
+  async #pauseMasking(): Promise<void> {
+    const fault = { kind: "pause-masking", forMs: untilEndMs } as const;
+    this.#deps.mask.hide(nameOf(fault));
+    const reply = await this.#inject(fault);
+    if (listedFaults(reply.body).length === 0) return this.end(`No agent confirmed a fault. ${errorOf(reply) ?? ""}`);
+    this.record.notes.push("The incident switched off the masking of gray failures.");
   }
 
   async #runStep(step: PlannedStep): Promise<void> {

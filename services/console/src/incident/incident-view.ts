@@ -51,9 +51,8 @@ export interface Choice {
 const steadyMs = 10_000;
 const placeCountByScope = { table: 0, processes: 1, nodes: 1, routers: 1, link: 2 } as const;
 
-export function runningView(record: IncidentRecord, now: number, hasBalancer: boolean): RunningView {
+export function runningView(record: IncidentRecord, now: number): RunningView {
   const { seed, began, declarations, hints, places } = record;
-  const offered = (Object.keys(mitigations) as MitigationName[]).filter((name) => hasBalancer || name !== "shift");
   return {
     state: "running",
     seed,
@@ -65,7 +64,7 @@ export function runningView(record: IncidentRecord, now: number, hasBalancer: bo
     ownAlertsFrom: began + pendingMs,
     ownSignalsFrom: began + rateWindowMs,
     causes: causeChoices(places),
-    mitigations: offered.map((name) => mitigationChoice(name, places)),
+    mitigations: (Object.keys(mitigations) as MitigationName[]).map((name) => mitigationChoice(name, places)),
     answers: record.answers.map((answer) => ({ ...answer, text: diagnosisText(answer) })),
     actions: record.actions.map((action) => ({ ...action, text: actionText(action) })),
   };

@@ -4,7 +4,7 @@
 export const mitigations = {
   restart: { label: "Restart", at: ["node", "router", "zone"] },
   drain: { label: "Drain", at: ["node"] },
-  shift: { label: "Shift traffic away from", at: ["zone"] },
+  shift: { label: "Shift away from", at: ["zone"] },
   "raise-limit": { label: "Raise the table's throughput limit", at: [] },
   "pause-job": { label: "Pause the batch job", at: [] },
 } as const;

@@ -2,6 +2,8 @@
 import assert from "node:assert/strict";
 import { tmpdir } from "node:os";
 import { test } from "node:test";
+import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
+import { DynamoDBStreamsClient } from "@aws-sdk/client-dynamodb-streams";
 import { readComposeService } from "../src/compose/compose-service.ts";
 import { findDrill } from "../src/drills/drill-files.ts";
 import { compose } from "./compose-folder.ts";
@@ -74,6 +76,20 @@ test("on the instances' network, DynamoDB's host names lead to the agent, unless
     ),
     [true, true, false],
   );
+});
+
+test("the agent has every host name that the SDK derives for DynamoDB and its streams", async () => {
+  const { aliases } = (await compose(project, "web")).services["container-agent"].networks.azimuth;
+  for (const Region of ["us-east-1", "ca-west-1", "us-gov-west-1", "eu-west-1", "cn-north-1", "eusc-de-east-1"]) {
+    for (const { config } of [new DynamoDBClient({ region: Region }), new DynamoDBStreamsClient({ region: Region })]) {
+      for (const UseFIPS of /^(us|ca)-/.test(Region) ? [false, true] : [false]) {
+        for (const UseDualStack of [false, true]) {
+          const { hostname } = config.endpointProvider({ Region, UseFIPS, UseDualStack }).url;
+          assert.ok(aliases.includes(hostname), hostname);
+        }
+      }
+    }
+  }
 });
 
 test("a service in a zone that has the name of an instance is told apart from that instance", async () => {

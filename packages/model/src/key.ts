@@ -110,8 +110,11 @@ export function checkPartitionKeySize(value: KeyValue): void {
 }
 
 export function checkSortKeySize(value: KeyValue): void {
-  if (keyValueFits(value, sortKeyBytesMax)) return;
-  throw invalidParameter(`Aggregated size of all range keys has exceeded the size limit of ${sortKeyBytesMax} bytes`);
+  if (!keyValueFits(value, sortKeyBytesMax)) throw keysTooLarge("range", sortKeyBytesMax);
+}
+
+export function keysTooLarge(role: "hash" | "range", bytesMax: number) {
+  return invalidParameter(`Aggregated size of all ${role} keys has exceeded the size limit of ${bytesMax} bytes`);
 }
 
 /** A number cannot exceed a limit, and no code unit of a text takes more than three bytes. */

@@ -164,6 +164,36 @@ const startAt = (author: string, body: string) => ({
   ExclusiveStartKey: { ...key, author: { S: author }, body: { S: body } },
 });
 
+test("a Query limits the attributes of a multi-attribute key together", () => {
+  const attributes = (...names: readonly string[]) => names.map((name) => ({ name, type: "S" as const }));
+  const index = { ...table.indexes![3]!, key: { partition: attributes("a", "b"), sort: attributes("c", "d") } };
+  const { context } = new LocalTables([{ ...table, indexes: [index] }]);
+  const queryWith =
+    (...lengths: readonly number[]) =>
+    () =>
+      routerOperations.get("Query")!.parse(
+        {
+          TableName: "events",
+          IndexName: "byTwo",
+          KeyConditionExpression: "a = :0 AND b = :1 AND c = :2 AND d BETWEEN :3 AND :4",
+          ExpressionAttributeValues: Object.fromEntries(
+            lengths.map((length, at) => [`:${at}`, { S: "x".repeat(length) }]),
+          ),
+        },
+        context,
+      );
+  assert.doesNotThrow(queryWith(1024, 1024, 600, 424, 424));
+  assert.throws(queryWith(2049, 1, 1, 1, 1), /Size of hashkey has exceeded/);
+  assert.throws(
+    queryWith(1025, 1024, 1025, 1, 1),
+    /Aggregated size of all hash keys has exceeded the size limit of 2048 bytes$/,
+  );
+  assert.throws(
+    queryWith(1, 1, 600, 1, 425),
+    /Aggregated size of all range keys has exceeded the size limit of 1024 bytes$/,
+  );
+});
+
 const refusals: readonly (readonly [string, object, string])[] = [
   [
     "Query",

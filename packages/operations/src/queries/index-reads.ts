@@ -1,12 +1,16 @@
 // Prepares a Query or Scan with an IndexName, in the router: finds the index, checks that it can return the requested
 // attributes, and computes the range of entries for a key condition. On the storage node, it locates an entry's item.
 import { prefixEnd } from "@azimuth/foundation/bytes.ts";
-import type { Item } from "@azimuth/model/attribute-value.ts";
+import type { AttributeValue, Item } from "@azimuth/model/attribute-value.ts";
 import { invalidParameter, validationException } from "@azimuth/model/exceptions.ts";
 import { decodeItem } from "@azimuth/model/item-codec.ts";
+import { valueSize } from "@azimuth/model/item-size.ts";
 import {
   checkPartitionKeySize,
   checkSortKeySize,
+  keysTooLarge,
+  partitionKeyBytesMax,
+  sortKeyBytesMax,
   keyNames,
   keyOfItem,
   rejectEmptyKeyValue,
@@ -148,12 +152,33 @@ function checkValues({ partitionValues, sorts }: ResolvedCompositeCondition, { k
     rejectEmptyKeyValue(key.partition[position]!.name, value as KeyValue);
     checkPartitionKeySize(value as KeyValue);
   });
+  checkTotal(
+    "hash",
+    partitionValues.map((value) => [value]),
+    partitionKeyBytesMax,
+  );
   sorts.forEach(({ operator, values }, position) => {
     for (const value of values) {
       if (operator !== "begins_with") rejectEmptyKeyValue(key.sort[position]!.name, value as KeyValue);
       checkSortKeySize(value as KeyValue);
     }
   });
+  checkTotal(
+    "range",
+    sorts.map(({ values }) => values),
+    sortKeyBytesMax,
+  );
+}
+
+/** Limits the attributes of a multi-attribute key together. BETWEEN counts with its larger bound. */
+function checkTotal(
+  role: "hash" | "range",
+  attributes: readonly (readonly AttributeValue[])[],
+  bytesMax: number,
+): void {
+  if (attributes.length < 2) return;
+  const total = attributes.reduce((sum, values) => sum + Math.max(...values.map(valueSize)), 0);
+  if (total > bytesMax) throw keysTooLarge(role, bytesMax);
 }
 
 /**

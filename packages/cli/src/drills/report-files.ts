@@ -1,5 +1,5 @@
 // Names and writes the report files of drills, comparisons and experiments. A report replaces only an earlier report.
-import { existsSync, readdirSync, statSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { gzipSync } from "node:zlib";
 import type { Comparison } from "@azimuth/drills/judge/compare/comparison.ts";
@@ -16,6 +16,7 @@ import {
   writeOutput,
   type Output,
 } from "@azimuth/foundation/disk/real-own-files.ts";
+import { isFolder } from "@azimuth/foundation/disk/real-own-folders.ts";
 import { makeFolders } from "@azimuth/foundation/real-folders.ts";
 import type { CommandContext } from "../context.ts";
 import { withoutProjectSecrets, type SecretsContext } from "../project-secrets.ts";
@@ -124,7 +125,7 @@ export function removeEarlierRuns(folder: string): void {
 }
 
 function reportsIn(folder: string): readonly string[] {
-  if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true) return [];
+  if (!isFolder(folder)) return [];
   return readdirSync(folder)
     .filter((name) => !name.startsWith(".") && extensions.some((extension) => name.endsWith(`.${extension}`)))
     .map((name) => join(folder, name));

@@ -39,6 +39,11 @@ export const recordsFolderName = ".azimuth";
 export const recordsIgnoreText = "# Made by Azimuth: its records about the files of this folder.\n*\n";
 export const draftName = /^\.azimuth-[\da-f-]{36}\.part$/;
 const chunkBytes = 1 << 20;
+/** Two changes within this time may get the same timestamp, at worst on FAT. */
+const timestampStepMs = 2_000;
+const knownChecksumsMax = 1_000;
+/** A file is checked several times before it is replaced, and is read again only if its metadata has changed. */
+const checksumByStamp = new Map<string, string>();
 
 /** Writes a file and its missing folders. Throws an OutputError. */
 export function writeOutput(output: Output, content: string | Iterable<string | Uint8Array>): void {
@@ -174,6 +179,16 @@ function recordOf(path: string): string {
 }
 
 function checksumOf(path: string): string {
+  const { ino, size, mtimeMs, ctimeMs } = fs.statSync(path);
+  if (Date.now() - Math.max(mtimeMs, ctimeMs) <= timestampStepMs) return readChecksum(path);
+  const stamp = [path, ino, size, mtimeMs, ctimeMs].join();
+  const checksum = checksumByStamp.get(stamp) ?? readChecksum(path);
+  if (checksumByStamp.size >= knownChecksumsMax) checksumByStamp.clear();
+  checksumByStamp.set(stamp, checksum);
+  return checksum;
+}
+
+function readChecksum(path: string): string {
   const [hash, chunk, file] = [createHash("sha256"), Buffer.allocUnsafe(chunkBytes), fs.openSync(path, "r")];
   try {
     for (let length; (length = fs.readSync(file, chunk)) > 0;) hash.update(chunk.subarray(0, length));

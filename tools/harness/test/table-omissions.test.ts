@@ -225,10 +225,12 @@ test("with useDotenv, a variable comes from the stage's .env file, or else from 
     "serverless.yml": service("useDotenv: true", "${env:ORDERS, 'fallback'}"),
     ".env": "\ufeffORDERS=first\r\nORDERS=common # a comment\r\n",
     ".env.test": "export ORDERS='staged'",
+    ".env.other": 'ORDERS: colon\nNOTE="two lines\nORDERS=quoted"',
   };
   for (const [parameters, name] of [
     [{}, "common"],
     [{ stage: "test" }, "staged"],
+    [{ stage: "other" }, "colon"],
     [{ ORDERS: "given" }, "given"],
   ] as const) {
     const { names, warnings } = await read(files, { parameters });

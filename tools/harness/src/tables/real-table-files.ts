@@ -3,6 +3,7 @@
 // or fill a table is applied, or gets an error or a warning.
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
+import { parseEnv } from "node:util";
 import { isDeepStrictEqual } from "node:util";
 import { fileBytesMax, readInputFile } from "@azimuth/foundation/real-input-file.ts";
 import { isCloudFormation, type Resource } from "../templates/cloudformation.ts";
@@ -222,19 +223,17 @@ function filesAt(path: string, readDocument: ReadDocument): readonly string[] {
 
 /** Returns the `.env` files in the folder, each with the last value that it gives to the variable. */
 function dotenvValues(folder: string, name: string): ReadonlyMap<string, string | undefined> {
-  const valuesIn = (line: string): string[] => {
-    const [, variable, , quoted, plain = ""] =
-      /^\s*(?:export\s+)?([\w.-]+)\s*[=:]\s*(?:(["'`])(.*?)\2|([^#]*))/.exec(line) ?? [];
-    return variable === name ? [quoted ?? plain.trim()] : [];
-  };
-  const linesOf = (path: string): readonly string[] =>
+  const textOf = (path: string): string =>
     unlessInvalid(() =>
       accessing(path, () => decodeTemplate(statSync(path).isFile() ? readInputFile(path, fileBytesMax.project) : "")),
-    )?.split("\n") ?? [];
+    ) ?? "";
+  // dotenv, which Serverless uses, also accepts `NAME: value`.
+  const valuesIn = (path: string) =>
+    parseEnv(textOf(path).replaceAll(/^([ \t]*(?:export +)?[\w.-]+)[ \t]*:[ \t]*/gm, "$1="));
   const files = accessing(folder, () => readdirSync(folder))
     .sort()
     .filter((file) => /^\.env(\.|$)(?!example|sample|template)/.test(file));
-  return new Map(files.map((file) => [file, linesOf(join(folder, file)).flatMap(valuesIn).at(-1)]));
+  return new Map(files.map((file) => [file, valuesIn(join(folder, file))[name]]));
 }
 
 function accessing<Result>(file: string, access: () => Result): Result {

@@ -23,10 +23,9 @@ function createTable(TableName: string, settings: object = {}) {
   });
 }
 
-test("a user who may do everything in one region cannot add a replica in another", async () => {
-  await createTable("denied");
+/** Returns the client of a new user who may do everything in the first region. */
+async function easternUser(UserName: string): Promise<DynamoDB> {
   const iam = new IAM(options);
-  const UserName = "eastern";
   await iam.createUser({ UserName });
   const Statement = [{ Effect: "Allow", Action: "dynamodb:*", Resource: `arn:aws:dynamodb:${east}:*:table/*` }];
   await iam.putUserPolicy({
@@ -35,14 +34,54 @@ test("a user who may do everything in one region cannot add a replica in another
     PolicyDocument: JSON.stringify({ Version: "2012-10-17", Statement }),
   });
   const { AccessKeyId, SecretAccessKey } = (await iam.createAccessKey({ UserName })).AccessKey!;
-  const user = new DynamoDB({
+  return new DynamoDB({
     ...options,
     credentials: { accessKeyId: AccessKeyId!, secretAccessKey: SecretAccessKey! },
   });
+}
+
+test("a user who may do everything in one region cannot add a replica in another", async () => {
+  await createTable("denied");
+  const user = await easternUser("eastern");
   await assert.rejects(user.updateTable({ TableName: "denied", ReplicaUpdates: [{ Create: { RegionName: west } }] }), {
     name: "AccessDeniedException",
     message: /dynamodb:Scan on resource: arn:aws:dynamodb:us-west-2:\d+:table\/denied/,
   });
+});
+
+test("a replica's own policy denies and allows its update and deletion through another region", async () => {
+  const [TableName, western] = ["guarded", new DynamoDB({ ...options, region: west })];
+  await createTable(TableName);
+  await eventually(() => root.updateTable({ TableName, ReplicaUpdates: [{ Create: { RegionName: west } }] }));
+  const { TableArn: ResourceArn } = await eventually(async () => {
+    const { Table } = await western.describeTable({ TableName });
+    assert.equal(Table?.TableStatus, "ACTIVE");
+    return Table;
+  });
+  const putPolicy = (Effect: string, Principal: unknown) => {
+    const Action = ["dynamodb:UpdateTable", "dynamodb:DeleteTable", "dynamodb:DeleteTableReplica"];
+    const Policy = JSON.stringify({
+      Version: "2012-10-17",
+      Statement: [{ Effect, Principal, Action, Resource: ResourceArn }],
+    });
+    return eventually(() => western.putResourcePolicy({ ResourceArn, Policy }));
+  };
+  const remove = { Delete: { RegionName: west } };
+  const updates = [{ Update: { RegionName: west, TableClassOverride: "STANDARD_INFREQUENT_ACCESS" as const } }, remove];
+  const refusesAll = async (client: DynamoDB, message: RegExp): Promise<void> => {
+    for (const update of updates) {
+      await assert.rejects(client.updateTable({ TableName, ReplicaUpdates: [update] }), {
+        name: "AccessDeniedException",
+        message,
+      });
+    }
+  };
+  const user = await easternUser("guest");
+  await refusesAll(user, /on resource: arn:aws:dynamodb:us-west-2:/);
+  await putPolicy("Deny", "*");
+  await refusesAll(root, /us-west-2:.* explicit deny in a resource-based policy/);
+  await putPolicy("Allow", { AWS: (await new IAM(options).getUser({ UserName: "guest" })).User?.Arn });
+  await eventually(() => user.updateTable({ TableName, ReplicaUpdates: [remove] }));
 });
 
 test("a replica's key is looked up in the replica's region", async () => {

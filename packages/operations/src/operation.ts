@@ -25,7 +25,12 @@ export interface ItemPosition {
   readonly key: Uint8Array;
 }
 
+/** The attributes of a table that policies depend on. */
+export type TableAccess = Pick<TableDefinition, "policy" | "tags">;
+
 export interface ParseContext {
+  /** Throws unless the caller may update or delete the replicas that it names, given those that were found. */
+  readonly authorizeReplicas?: ((tableByRegion: ReadonlyMap<string, TableAccess>) => void) | undefined;
   /** Throws unless the caller may restore this table of another region, given its policy and tags. */
   readonly authorizeSource?: ((table: TableDefinition) => void) | undefined;
   /** Throws unless the caller may decrypt with the key of that table. */

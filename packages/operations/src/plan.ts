@@ -113,6 +113,7 @@ export interface BatchPlan {
 /** A table operation, executed by the control plane (the Raft group that stores the cluster's metadata). */
 export interface ControlPlan {
   readonly kind: "control";
+  readonly authorizeReplicas?: ParseContext["authorizeReplicas"];
   readonly authorizeSource?: ParseContext["authorizeSource"];
   readonly authorizeSourceKey?: ParseContext["authorizeSourceKey"];
   readonly command: TableCommand;

@@ -69,7 +69,10 @@ async function restoreFromRegion(
 async function executeCommand(deps: PipelineDeps, plan: ControlPlan, context: DispatchContext): Promise<string> {
   const { command, followUp, reply } = plan;
   deps.membership?.rejectIfPaused(command);
-  const inspected = command.operation === "UpdateReplicas" ? await deps.membership?.inspect(command) : undefined;
+  const inspected =
+    command.operation === "UpdateReplicas"
+      ? await deps.membership?.inspect(command, plan.authorizeReplicas)
+      : undefined;
   const result = await send(deps, inspected ?? command, context);
   if (result.status !== "ok") {
     const isKnown = reads.has(command.operation) || !result.mayHaveHappened;

@@ -1,5 +1,6 @@
-// Authorizes DynamoDB operations: every permission that a request needs must be allowed before it is validated. While
-// no table or stream has a policy, the root user's requests skip these checks.
+// Authorizes DynamoDB operations: every permission that a request needs must be allowed before it is validated, except
+// for those that depend on a table of another region. While no table or stream has a policy, the root user's requests
+// skip these checks.
 import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
@@ -28,7 +29,7 @@ export interface TableGateDeps {
 /** How long the response to a policy change waits for this router's copy of the cluster map to show it. */
 const followMs = 2000;
 /** The operations that can involve a policy which no table of this region has. */
-const usesOtherPolicy: ReadonlySet<string> = new Set(["PutResourcePolicy", "RestoreTableToPointInTime"]);
+const usesOtherPolicy: ReadonlySet<string> = new Set(["PutResourcePolicy", "RestoreTableToPointInTime", "UpdateTable"]);
 
 export function createTableGate(deps: TableGateDeps): Omit<Gate, "completed"> {
   const { clock, follower, accountStore, authorizer, tables, isEnforced } = deps;
@@ -37,7 +38,12 @@ export function createTableGate(deps: TableGateDeps): Omit<Gate, "completed"> {
 
   const check = (sender: Sender, { operation, input }: AdmittedRequest, context: ParseContext): ParseContext => {
     let denials: DynamoDbException[] | undefined;
+    let ofReplicas: Need[] | undefined;
     for (const need of needsOf(operation.name, input, tables)) {
+      if (need.replicaRegion !== undefined) {
+        (ofReplicas ??= []).push(need);
+        continue;
+      }
       try {
         authorizer.require(sender, need);
       } catch (error) {
@@ -52,6 +58,13 @@ export function createTableGate(deps: TableGateDeps): Omit<Gate, "completed"> {
       const authorizeSource = (table: TableDefinition): void =>
         authorizer.require(sender, { ...source, table, policy: table.policy });
       return { ...context, authorizeSource };
+    }
+    if (ofReplicas !== undefined) {
+      const authorizeReplicas: ParseContext["authorizeReplicas"] = (tableByRegion) => {
+        for (const need of ofReplicas)
+          authorizer.require(sender, { ...need, ...tableByRegion.get(need.replicaRegion!) });
+      };
+      return { ...context, authorizeReplicas };
     }
     return denials === undefined ? context : { ...context, denials };
   };

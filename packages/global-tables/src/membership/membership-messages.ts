@@ -1,6 +1,7 @@
 // The requests that the routers of different regions send each other about a global table's members. All of them are
 // idempotent, and any router of the region can handle them.
 import type { GlobalState } from "@azimuth/model/global-table.ts";
+import type { TableAccess } from "@azimuth/operations/operation.ts";
 import type { RegionFinding } from "@azimuth/model/replicas/replica-commands.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { RegionLinks } from "@azimuth/regions/region-links.ts";
@@ -12,7 +13,8 @@ export interface Messages {
   /** Asks about a table name and a KMS key, before a client's request is decided. */
   readonly inspect: {
     readonly request: { readonly name: string; readonly key: string | undefined };
-    readonly response: RegionFinding;
+    /** A router of 0.8 omits `access`. */
+    readonly response: RegionFinding & { readonly access?: TableAccess | undefined };
   };
   /** Creates the region's replica or witness. */
   readonly join: {

@@ -5,7 +5,6 @@ import { optionalSyncMs } from "@azimuth/cluster/map/map-sync.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import { isSameJson } from "@azimuth/model/replicas/global-settings.ts";
 import { memberIn, membersOf } from "@azimuth/model/global-table.ts";
-import type { RegionFinding } from "@azimuth/model/replicas/replica-commands.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import { keyProblemIn } from "@azimuth/operations/replicas/replica-updates.ts";
 import type { RegionHandler } from "@azimuth/regions/region-links.ts";
@@ -36,10 +35,14 @@ function handle(deps: MembershipDeps, message: Message): Promise<Messages[keyof 
   }
 }
 
-async function inspect(deps: MembershipDeps, { name, key }: Messages["inspect"]["request"]): Promise<RegionFinding> {
+async function inspect(
+  deps: MembershipDeps,
+  { name, key }: Messages["inspect"]["request"],
+): Promise<Messages["inspect"]["response"]> {
   const { region, local } = deps;
   const { table } = await local.send({ operation: "DescribeTable", name });
-  const finding = { region, hasTable: table !== undefined, isProtected: table?.deletionProtection === true };
+  const access = table && { policy: table.policy, tags: table.tags };
+  const finding = { region, hasTable: table !== undefined, isProtected: table?.deletionProtection === true, access };
   if (key === undefined) return finding;
   await deps.syncMap(optionalSyncMs);
   try {

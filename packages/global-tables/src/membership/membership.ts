@@ -4,12 +4,13 @@
 import type { ControlCommand } from "@azimuth/cluster/control/commands.ts";
 import type { Timer } from "@azimuth/foundation/clock.ts";
 import { memberIn, peersOf, type GlobalTable } from "@azimuth/model/global-table.ts";
-import type { RegionFinding, UpdateReplicasCommand } from "@azimuth/model/replicas/replica-commands.ts";
+import type { UpdateReplicasCommand } from "@azimuth/model/replicas/replica-commands.ts";
+import type { ParseContext, TableAccess } from "@azimuth/operations/operation.ts";
 import type { GlobalTablesDeps } from "../global-tables-deps.ts";
 import { LocalTables } from "./local-tables.ts";
 import { isUnavailable, type MembershipDeps } from "./membership-deps.ts";
 import { MembershipJob } from "./membership-job.ts";
-import { ask, membershipService } from "./membership-messages.ts";
+import { ask, membershipService, type Messages } from "./membership-messages.ts";
 import { createMembershipService } from "./membership-service.ts";
 import { rejectPausedSettings } from "./paused-settings.ts";
 
@@ -17,6 +18,8 @@ import { rejectPausedSettings } from "./paused-settings.ts";
 const tickMs = 200;
 /** A region that does not respond in this time is left to the job, which finds the same conflicts later. */
 const inspectionTimeoutMs = 2000;
+
+type Inspection = Messages["inspect"]["response"];
 
 export class Membership {
   readonly #deps: MembershipDeps;
@@ -44,11 +47,28 @@ export class Membership {
     rejectPausedSettings(this.#deps, command);
   }
 
-  /** Adds to a client's command what the control plane cannot know: the other regions' tables and keys, and items. */
-  async inspect(command: UpdateReplicasCommand): Promise<UpdateReplicasCommand> {
+  /**
+   * Adds to a client's command what the control plane cannot know: the other regions' tables and keys, and items. Calls
+   * `authorize` first. A region that does not respond is missing there, so that its replica can still be deleted.
+   */
+  async inspect(
+    command: UpdateReplicasCommand,
+    authorize: ParseContext["authorizeReplicas"],
+  ): Promise<UpdateReplicasCommand> {
     const { name, change } = command;
-    if (change.kind !== "create" && change.kind !== "delete") return command;
     const table = this.#deps.catalog.find(name);
+    const check = (answers: readonly (Inspection | undefined)[]): void => {
+      const tableByRegion = new Map<string, TableAccess>();
+      if (table !== undefined) tableByRegion.set(this.#deps.region, { policy: table.policy, tags: table.tags });
+      for (const answer of answers) if (answer?.access) tableByRegion.set(answer.region, answer.access);
+      authorize?.(tableByRegion);
+    };
+    if (change.kind !== "create" && change.kind !== "delete") {
+      const updated = authorize !== undefined && change.kind === "update" ? change.replicas : [];
+      const others = updated.filter(({ region }) => region !== this.#deps.region);
+      check(await Promise.all(others.map(({ region }) => this.#inspectRegion(region, name, undefined))));
+      return command;
+    }
     const asked =
       change.kind === "create"
         ? change.replicas
@@ -58,12 +78,13 @@ export class Membership {
       mustBeEmpty && this.#deps.local.hasItems(table),
       ...asked.map(({ region, key }) => this.#inspectRegion(region, name, key?.named)),
     ]);
-    const regions = answers.filter((finding) => finding !== undefined);
+    check(answers);
+    const regions = answers.filter((answer) => answer !== undefined).map(({ access: _access, ...finding }) => finding);
     const unreachable = asked.filter((_, position) => answers[position] === undefined).map(({ region }) => region);
     return { ...command, findings: { hasItems, regions, unreachable } };
   }
 
-  async #inspectRegion(region: string, name: string, key: string | undefined): Promise<RegionFinding | undefined> {
+  async #inspectRegion(region: string, name: string, key: string | undefined): Promise<Inspection | undefined> {
     try {
       return await ask(this.#deps.regionLinks, region, { kind: "inspect", name, key }, inspectionTimeoutMs);
     } catch (error) {

@@ -27,6 +27,8 @@ export interface Need extends Target {
   readonly keys?: ContextKeys | undefined;
   /** The index of a statement in a batch. Each statement is denied separately. */
   readonly place?: number;
+  /** The region of an existing replica, which must be asked for its policy and tags before the decision. */
+  readonly replicaRegion?: string | undefined;
 }
 
 /** Derives the required permissions from an unvalidated request. */

@@ -1,6 +1,5 @@
 // The permissions that a change of replicas requires besides dynamodb:UpdateTable, on the table's ARN in each region
-// that it concerns (developer guide, "DynamoDB global tables security"). The source region evaluates them all, so the
-// resource-based policy of another region's table is not consulted.
+// that it concerns (developer guide, "DynamoDB global tables security"). The source region evaluates them all.
 import { arnInRegion } from "@azimuth/model/replicas/global-settings.ts";
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import { keysOf } from "@azimuth/iam/policy/access-request.ts";
@@ -30,6 +29,7 @@ export function replicaNeeds(primary: Need, request: JsonObject, regions: readon
             action: `dynamodb:${action}`,
             resource: arnInRegion(primary.resource, region),
             keys: keysOf([["aws:requestedregion", region]]),
+            replicaRegion: member === "ReplicaUpdates" && kind !== "Create" ? region : undefined,
           })),
         );
     }),

@@ -53,7 +53,10 @@ function parse(input: unknown, context: ParseContext): ControlPlan {
   const name = namedTable(request.TableName, context);
   const reply: ControlPlan["reply"] = (outcome) => tableReply("TableDescription", outcome, context);
   const ofReplicas = replicaChangeOf(request, context);
-  if (ofReplicas) return { kind: "control", command: { operation: "UpdateReplicas", name, change: ofReplicas }, reply };
+  if (ofReplicas) {
+    const command = { operation: "UpdateReplicas", name, change: ofReplicas } as const;
+    return { kind: "control", command, authorizeReplicas: context.authorizeReplicas, reply };
+  }
   const change = changeOf(request, context);
   const billingMode = change.billingMode ?? context.findTable(name)?.billingMode ?? "PAY_PER_REQUEST";
   const indexUpdate = readIndexUpdates(request, billingMode, context.region);

@@ -5,6 +5,7 @@
 import { angleOf, createRing, placeReplicas, type Ring, type RingShape } from "@azimuth/placement/ring.ts";
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import type { NodeRecord, PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
+import type { ClusterView } from "../autoadmin/observations.ts";
 import type { ControlState } from "../state/control-state.ts";
 
 export interface Placer {
@@ -23,10 +24,12 @@ export interface PlacementRules {
   readonly ignoresLoad?: boolean | undefined;
 }
 
-export function createPlacer(state: ControlState, { replicas, ring: shape, ignoresLoad }: PlacementRules): Placer {
+/** Without a view, no node is known to be full. */
+export function createPlacer(state: ControlState, rules: PlacementRules, view?: ClusterView): Placer {
+  const { replicas, ring: shape, ignoresLoad } = rules;
   const members = [...state.nodes.values()].filter((node) => !node.retired);
   const up = members.filter((node) => node.state === "up");
-  const nodes = members.filter((node) => node.state === "up" || up.every(({ zone }) => zone !== node.zone));
+  const nodes = [...Map.groupBy(members, ({ zone }) => zone).values()].flatMap((inZone) => eligibleAmong(inZone, view));
   const ring = createRing(nodes, shape);
   const loadByNode = replicaCounts(state);
   const nodesByZone = new Map<string, NodeRecord[]>();
@@ -51,6 +54,16 @@ export function createPlacer(state: ControlState, { replicas, ring: shape, ignor
       return placed;
     },
   };
+}
+
+/** Returns the nodes of one zone that may get replicas. A draining node is better than one that takes no writes. */
+function eligibleAmong(nodes: readonly NodeRecord[], view: ClusterView | undefined): readonly NodeRecord[] {
+  const hasSpace = ({ number }: NodeRecord): boolean =>
+    view?.observations.reports.get(number)?.report.lacksSpace !== true;
+  const up = nodes.filter(({ state }) => state === "up");
+  if (up.length === 0) return nodes;
+  const draining = nodes.filter(({ number, state }) => state === "draining" && view?.isSilent(number) === false);
+  return [up.filter(hasSpace), draining.filter(hasSpace)].find((fit) => fit.length > 0) ?? up;
 }
 
 /** Counts the replicas on each node, over all partitions of tables. */

@@ -24,6 +24,8 @@ function reportsWith(activeCount: number, quiet = false, ask: "soon" | "reportAl
     host: {
       status,
       health: () => undefined,
+      slowParts: () => undefined,
+      heardNodes: () => [],
       closedReplicas: () => [],
       groups: () => Array.from({ length: 1000 }, (_, group) => group),
       agreedClock: { dispute: () => undefined, wallNow: () => 0 },

@@ -8,6 +8,7 @@ import type { TableSizes } from "@azimuth/model/table-commands.ts";
 import type { ControlOutcome } from "@azimuth/cluster/control/commands.ts";
 import type { ClusterView } from "../autoadmin/observations.ts";
 import type { ControlState } from "../state/control-state.ts";
+import type { Space } from "../reported-space.ts";
 import type { ControlEffect } from "../state/control-records.ts";
 import type { PlacementRules } from "./placer.ts";
 
@@ -20,6 +21,7 @@ export interface DecisionContext {
   readonly region?: string | undefined;
   /** Returns a state together with the nodes' latest reports, for `checkStep`. Absent if nothing is known. */
   viewOf?(state: ControlState): ClusterView;
+  readonly spaceOf?: (node: number) => Space;
   /** Returns a table's sizes as last reported. Absent if nothing is known. */
   sizesOf?(table: TableDefinition): TableSizes;
   /** Returns a table's latest restorable time, in milliseconds since 1970. */

@@ -126,7 +126,7 @@ function createIndex(
   state: ControlState,
   table: TableDefinition,
   { index, attributes }: Extract<IndexUpdate, { kind: "create" }>,
-  { options, now, viewOf }: DecisionContext,
+  { options, now, spaceOf }: DecisionContext,
 ): ControlDecision {
   const { meta } = state;
   assert(meta !== undefined, "indexes are made in a control plane that has been set up");
@@ -146,7 +146,7 @@ function createIndex(
   };
   const { billingMode } = table;
   const partitions = newPartitions(
-    createPlacer(state, options, viewOf?.(state)),
+    createPlacer(state, options, spaceOf),
     { ...created, id: created.indexId, billingMode, count: options.partitionsPerTable },
     meta.nextPartition,
   );

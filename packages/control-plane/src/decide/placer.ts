@@ -5,7 +5,7 @@
 import { angleOf, createRing, placeReplicas, type Ring, type RingShape } from "@azimuth/placement/ring.ts";
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import type { NodeRecord, PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
-import type { ClusterView } from "../autoadmin/observations.ts";
+import type { Space } from "../reported-space.ts";
 import type { ControlState } from "../state/control-state.ts";
 
 export interface Placer {
@@ -24,12 +24,13 @@ export interface PlacementRules {
   readonly ignoresLoad?: boolean | undefined;
 }
 
-/** Without a view, no node is known to be full. */
-export function createPlacer(state: ControlState, rules: PlacementRules, view?: ClusterView): Placer {
+type SpaceOf = (node: number) => Space;
+
+export function createPlacer(state: ControlState, rules: PlacementRules, spaceOf: SpaceOf = () => "unknown"): Placer {
   const { replicas, ring: shape, ignoresLoad } = rules;
   const members = [...state.nodes.values()].filter((node) => !node.retired);
   const up = members.filter((node) => node.state === "up");
-  const nodes = [...Map.groupBy(members, ({ zone }) => zone).values()].flatMap((inZone) => eligibleAmong(inZone, view));
+  const nodes = [...Map.groupBy(members, ({ zone }) => zone).values()].flatMap((inZone) => eligibleAmong(inZone, spaceOf));
   const ring = createRing(nodes, shape);
   const loadByNode = replicaCounts(state);
   const nodesByZone = new Map<string, NodeRecord[]>();
@@ -57,13 +58,12 @@ export function createPlacer(state: ControlState, rules: PlacementRules, view?: 
 }
 
 /** Returns the nodes of one zone that may get replicas. A draining node is better than one that takes no writes. */
-function eligibleAmong(nodes: readonly NodeRecord[], view: ClusterView | undefined): readonly NodeRecord[] {
-  const hasSpace = ({ number }: NodeRecord): boolean =>
-    view?.observations.reports.get(number)?.report.lacksSpace !== true;
+function eligibleAmong(nodes: readonly NodeRecord[], spaceOf: SpaceOf): readonly NodeRecord[] {
   const up = nodes.filter(({ state }) => state === "up");
   if (up.length === 0) return nodes;
-  const draining = nodes.filter(({ number, state }) => state === "draining" && view?.isSilent(number) === false);
-  return [up.filter(hasSpace), draining.filter(hasSpace)].find((fit) => fit.length > 0) ?? up;
+  const notFull = up.filter(({ number }) => spaceOf(number) !== "full");
+  const draining = nodes.filter(({ number, state }) => state === "draining" && spaceOf(number) === "enough");
+  return [notFull, draining].find((fit) => fit.length > 0) ?? up;
 }
 
 /** Counts the replicas on each node, over all partitions of tables. */

@@ -54,7 +54,7 @@ export function decideCreateTable(
       ? inUse(`Table is being ${isBeingRestored(existing) ? "used" : "created"}: ${definition.name}`)
       : refused("ResourceInUseException", `Table already exists: ${definition.name}`);
   }
-  const placer = createPlacer(state, context.options, context.viewOf?.(state));
+  const placer = createPlacer(state, context.options, context.spaceOf);
   if (placer.nodeCount === 0) {
     return refused("LimitExceededException", "There is no storage node that could hold the table");
   }

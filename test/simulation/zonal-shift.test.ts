@@ -1,7 +1,7 @@
 // Tests that a shift takes the leaders and the reads out of a zone, and that it costs no request beside other faults.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { slowRequestMs } from "@azimuth/operator/slow-requests.ts";
+import { slowRequestMs } from "@azimuth/operator/availability/slow-requests.ts";
 import { startFaultyCluster, type Sample } from "./faulty-cluster.ts";
 
 type Cluster = Awaited<ReturnType<typeof startFaultyCluster>>;

@@ -88,7 +88,7 @@ export interface ReplicationHostOptions {
   readonly listener?: ReplicaListener | undefined;
   /** Absent if gray failures are not detected. */
   readonly health?: HealthListener | undefined;
-  /** Returns whether the host now reacts by itself: leaders leave it while it is degraded, and reads avoid slow links. */
+  /** Returns whether the host now reacts by itself: leaders leave it if it is degraded, and reads avoid slow links. */
   readonly isMasking?: (() => boolean) | undefined;
 }
 

@@ -48,7 +48,7 @@ export const mutationsOfHealth: readonly Mutation[] = [
   {
     name: "ranking: eventually consistent reads ignore the ranks",
     file: "packages/cluster/src/delivery/replica-choice.ts",
-    from: " + 2 * this.#rankOf(node)",
+    from: " + rankDistance * this.#rankOf(node)",
     to: "",
     ...tested,
   },

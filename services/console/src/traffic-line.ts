@@ -12,7 +12,7 @@ import type { UnansweredCall } from "@azimuth/runs/loads/service-client.ts";
 import { percentileOf } from "@azimuth/runs/measures/percentile.ts";
 import { recentSeconds, type RecentTraffic } from "@azimuth/operator/availability/assess-availability.ts";
 import { ownAgents, type BriefRequests, type RequestRecord } from "@azimuth/operator/request-record.ts";
-import { singleItemOperations, slowPercent, slowRequestMs } from "@azimuth/operator/slow-requests.ts";
+import { singleItemOperations, slowPercent, slowRequestMs } from "@azimuth/operator/availability/slow-requests.ts";
 import type { TimeBucket } from "@azimuth/runs/report/timeline.ts";
 
 /** The statistics of one second, including the maximum latency. */

@@ -42,15 +42,8 @@ export function connectToCluster(deps: ClusterClientDeps, config: ClusterClientC
   const { clock, random, log, expired } = deps;
   const follower = new MapFollower();
   const knownNodes = (): Iterable<KnownNode> => nodesKnownTo(follower, config.members);
-  const relays =
-    config.maskGrayFailures === false
-      ? undefined
-      : new RelayingTransport(deps.transport, {
-          clock,
-          log,
-          nodes: knownNodes,
-          isPaused: () => !isMasking(deps, config),
-        });
+  const relayDeps = { clock, log, nodes: knownNodes, isPaused: () => !isMasking(deps, config) };
+  const relays = config.maskGrayFailures === false ? undefined : new RelayingTransport(deps.transport, relayDeps);
   const transport = relays ?? deps.transport;
   const ranks = new NodeRanks((name) => relays?.suspect(name));
   const slowZone = new SlowZone(clock, config.zone);

@@ -5,7 +5,7 @@
 // No evidence comes from a request of its own to a table, so the answer changes no data, metric, cost or verdict.
 import type { CurrentFault } from "@azimuth/faults/fault.ts";
 import type { Availability, ClusterStatus, RegionDetails, RouterView } from "../cluster-status.ts";
-import { slowRequestMs } from "../slow-requests.ts";
+import { slowRequestMs } from "./slow-requests.ts";
 import { faultImpairments } from "./fault-impairments.ts";
 import { failing, unknown, type Impairment } from "./impairment.ts";
 import { partitionImpairments } from "./partition-impairments.ts";

@@ -31,7 +31,7 @@ export class LeaderEviction {
     this.#transfer = transfer;
   }
 
-  /** Completes a transfer that the control plane has asked for, if this node's network is too slow for a regular one. */
+  /** Completes a transfer that the control plane has asked for, if the network is too slow for a regular one. */
   noteRequest(group: Group, to: ReplicaId): void {
     if (this.#health.degradation?.cause === "slow-network") this.#requestedByGroup.set(group, to);
   }

@@ -1,6 +1,6 @@
 // The alerts. The console evaluates them itself, and `npm run docs` generates Prometheus' rules from the same list.
 // A summary states a symptom; runbook.ts says how to find its cause.
-import { slowPercent } from "@azimuth/operator/slow-requests.ts";
+import { slowPercent } from "@azimuth/operator/availability/slow-requests.ts";
 import {
   bestRoundTrips,
   byProcess,

@@ -1,5 +1,5 @@
 // The charts of the console's Signals page. `npm run docs` generates the Grafana dashboard from the same list.
-import { singleItemOperations, slowRequestMs } from "@azimuth/operator/slow-requests.ts";
+import { singleItemOperations, slowRequestMs } from "@azimuth/operator/availability/slow-requests.ts";
 import { above, aggregate, calculate, metric, or, quantile, rate, rateUpTo, type Query } from "./query.ts";
 import type { Labels } from "./samples.ts";
 

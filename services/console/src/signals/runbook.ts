@@ -1,6 +1,6 @@
 // What an operator does about each alert. The console shows an entry beside its alert, and `npm run docs` generates
 // docs/guides/runbook.md from them.
-import { slowPercent, slowRequestMs } from "@azimuth/operator/slow-requests.ts";
+import { slowPercent, slowRequestMs } from "@azimuth/operator/availability/slow-requests.ts";
 import { failingPercent, type AlertName } from "./alert-rules.ts";
 import type { PanelId } from "./panels.ts";
 import { rateWindowMs } from "./query.ts";

@@ -10,7 +10,7 @@ import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { HotKey } from "@azimuth/operator/capacity-report.ts";
 import type { BriefRequests, RecordDetail, RecordedRequests, RequestRecord } from "@azimuth/operator/request-record.ts";
-import { singleItemOperations } from "@azimuth/operator/slow-requests.ts";
+import { singleItemOperations } from "@azimuth/operator/availability/slow-requests.ts";
 import type { HttpResponse } from "@azimuth/aws-protocol/http-response.ts";
 import type { RouterRequest } from "@azimuth/aws-protocol/router-request.ts";
 import { hotKeysIn, isThrottling } from "./hot-keys.ts";

@@ -31,6 +31,8 @@ x-internal-routes:
   - GET /api/capacity
   - GET /api/nodes
   - POST /api/nodes
+  - POST /api/node-check
+  - POST /api/planned-stop
   - POST /api/events
   - POST /api/heat
   - POST /api/locate
@@ -211,7 +213,7 @@ paths:
     post:
       operationId: stop
       tags: [Processes]
-      summary: Shut a process or a zone down gracefully
+      summary: Shut a process or a zone down gracefully, even if that costs a quorum
       requestBody: { $ref: "#/components/requestBodies/Target" }
       responses:
         "200": { $ref: "#/components/responses/Processes" }
@@ -233,7 +235,7 @@ paths:
     post:
       operationId: restart
       tags: [Processes]
-      summary: Restart a process or a zone
+      summary: Restart a process or a zone, even if that costs a quorum
       requestBody: { $ref: "#/components/requestBodies/Target" }
       responses:
         "200": { $ref: "#/components/responses/Processes" }

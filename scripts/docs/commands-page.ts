@@ -7,7 +7,7 @@ import { flagSections, usageOf, type HelpRow } from "@azimuth/cli/parser/help.ts
 import { code, page, prose, table } from "./markdown.ts";
 
 /** The commands that only inject the fault of their name, which the fault reference describes. */
-const faultCommands = new Set(["kill", "restart", "pause", "cut"]);
+const faultCommands = new Set(["kill", "pause", "cut"]);
 /** The links that replace the details of a command, because another page gives them in full. */
 const linksByCommand: Readonly<Record<string, string>> = {
   init: "[what it looks for](settings.md#what-init-looks-for)",

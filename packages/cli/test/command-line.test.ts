@@ -9,9 +9,17 @@ const nowhere = { console: undefined, data: undefined };
 
 test("each command is read with its targets", () => {
   const act = { kind: "act", targets: ["az-1", "node-2"], from: undefined, where: nowhere };
-  for (const action of ["kill", "restart", "pause", "resume", "start", "stop", "cut", "heal"]) {
+  for (const action of ["kill", "pause", "resume", "start", "cut", "heal"]) {
     assert.deepEqual(parse(`${action} az-1 node-2`), { ...act, action });
   }
+  for (const action of ["stop", "restart"]) {
+    assert.deepEqual(parse(`fault ${action} az-1 node-2`), { ...act, action });
+    const planned = { kind: "planned-stop", action, targets: act.targets, force: false, dryRun: false };
+    assert.partialDeepStrictEqual(parse(`${action} az-1 node-2`), planned);
+    assert.partialDeepStrictEqual(parse(`${action} az-1 --force --wait 2min`), { force: true, waitMs: 120_000 });
+    assert.throws(() => parse(`${action} az-1 --force --dry-run`), /--dry-run or --force, not both/);
+  }
+  assert.throws(() => parse("stop --dry-run"), /--dry-run needs a target/);
   assert.deepEqual(parse("cut az-1 node-2 --from az-3"), { ...act, action: "cut", from: "az-3" });
   assert.deepEqual(parse("status --json"), { kind: "status", json: true, all: false, where: nowhere });
   assert.deepEqual(parse("capacity"), { kind: "capacity", json: false, where: nowhere });
@@ -44,7 +52,7 @@ test("each fault is parsed by its name in the catalog, with its parameters and i
     ],
     ["fault responses --effect lost", { kind: "responses", effect: "lost" }],
     ["--ms 5 fault delay az-1", { kind: "delay", target: "az-1", ms: 5 }],
-    ["stop node-1 --for 5s", { kind: "stop", target: "node-1", forMs: 5_000 }],
+    ["fault stop node-1 --for 5s", { kind: "stop", target: "node-1", forMs: 5_000 }],
     ["stale-reads", { kind: "stale-reads" }],
   ] as const) {
     assert.deepEqual(parse(line), { kind: "inject", specs, where: nowhere }, line);

@@ -22,7 +22,7 @@ async function watch(copiedAt: (ms: number) => number): Promise<{ readonly end: 
         };
       },
     },
-    { request: respond, listReplicas: respond },
+    { request: respond, check: respond, listReplicas: respond },
     () => (time < 300_000 ? "1 moving" : undefined),
   );
   return { end, printed };
@@ -58,8 +58,8 @@ function drain(stateAt: (ms: number) => string): Promise<void> {
       canAdd: false,
       status: async () => ({ partitions: [] }),
     },
-    { request: respond, listReplicas: respond },
-    "node-1",
+    { request: respond, check: respond, listReplicas: respond },
+    { name: "node-1", force: false, dryRun: false },
   );
 }
 

@@ -1,6 +1,7 @@
 // The status of a cluster as operators see it: the JSON of the console's GET /api/status and of `azimuth status
 // --json`. collect-status.ts builds it from the reports of the processes and their host agents (each machine's
 // supervisor).
+import type { WaitingOperation } from "@azimuth/cluster/control/stop-commands.ts";
 import type { Healing, ReplicaStatus } from "@azimuth/replication/host-api.ts";
 import type { DamagedReplica, GroupName } from "./scrub/scrub-report.ts";
 import type { ReplicationBacklog } from "./replication-report.ts";
@@ -197,6 +198,8 @@ export interface ClusterStatus {
   readonly lost?: readonly GroupName[];
   /** Messages about unreachable agents, nearly full disks, gray failures, and missing, damaged or lost replicas. */
   readonly problems: readonly string[];
+  /** The planned operations that wait until they are safe; absent if there are none. `problems` has them too. */
+  readonly waiting?: readonly WaitingOperation[];
   /** All regions, the first region first, and the links between them. Absent in a cluster of one region. */
   readonly regions?: readonly RegionView[];
   readonly links?: readonly LinkView[];

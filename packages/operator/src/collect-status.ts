@@ -26,6 +26,7 @@ import { grayFailureProblems, grayFailuresIn, slowZoneProblems } from "./status/
 import { missingCopyProblems, missingMemberProblems } from "./status/healing.ts";
 import { impairedReplicas } from "./status/impaired-replicas.ts";
 import { unreportedPartitions } from "./status/unreported-partitions.ts";
+import { waitingOperationsIn, waitingText } from "./status/waiting-operations.ts";
 import { fieldOf, listAt, numberAt, stringAt, textsAt } from "./json-fields.ts";
 import type { Member } from "./members.ts";
 import { assessDamage } from "./scrub/assess-damage.ts";
@@ -85,7 +86,9 @@ export async function collectStatus(
     const { partitions, ...integrity } = await assessDamage(asking, { nodes, routers }, whole.partitions);
     const { shown, deletedTables } = withoutDeletedTables({ ...whole, partitions }, nodes);
     const details: RegionDetails = sources.listsDeletedTables === true ? { ...whole, partitions } : shown;
-    return { details, whole, routers, brokenLinks, deletedTables, ...integrity };
+    const controlLeader = whole.partitions.find(({ group }) => group === 0)?.leader;
+    const waiting = waitingOperationsIn(nodes.find(({ member }) => member.name === controlLeader)?.body);
+    return { details, whole, routers, waiting, brokenLinks, deletedTables, ...integrity };
   };
   const assessed = await Promise.all((sources.regions ?? [undefined]).map((region) => regionOf(region?.name)));
   const regions =
@@ -100,6 +103,7 @@ export async function collectStatus(
   const { details: first, brokenLinks } = assessed[0]!;
   const damage = assessed.flatMap((region) => region.damage);
   const lost = assessed.flatMap((region) => region.lost);
+  const waiting = assessed.flatMap((region) => region.waiting);
   const deletedTables = assessed.reduce((sum, region) => sum + region.deletedTables, 0);
   const routers = regions?.flatMap((region) => region.routers) ?? first.routers;
   const known = new Set([...nodeResponses, ...routerResponses].map(({ member }) => member.name));
@@ -120,7 +124,9 @@ export async function collectStatus(
     ...(damage.length > 0 && { damage }),
     ...(lost.length > 0 && { lost }),
     ...(brokenLinks.length > 0 && { brokenLinks }),
+    ...(waiting.length > 0 && { waiting }),
     problems: [
+      ...waiting.map(waitingText),
       ...agents.problems,
       ...nodeResponses.flatMap(diskWarning),
       ...assessed.flatMap((one) => one.problems),

@@ -16,8 +16,11 @@ export interface NodeActionBody {
   readonly action?: unknown;
   /** The former name of `action`, which the HTTP API still accepts. */
   readonly wish?: unknown;
+  /** Whether a drain or a removal takes unsafe steps. */
+  readonly force?: unknown;
 }
 
+const invalidBody = failure(400, 'The body must be like { "name": "node-2", "action": "drain" }.');
 const noResponse = failure(502, "No storage node responds.");
 
 /** Requests the action. Returns 200 with the node's name and state, or an error message. */
@@ -27,10 +30,8 @@ export async function requestNodeAction(
   body: NodeActionBody,
 ): Promise<HttpReply> {
   const [name, action] = [body.name, nodeActionIn(body)];
-  if (typeof name !== "string" || typeof action !== "string") {
-    return failure(400, 'The body must be like { "name": "node-2", "action": "drain" }.');
-  }
-  const query = new URLSearchParams({ name, wish: action });
+  if (typeof name !== "string" || typeof action !== "string") return invalidBody;
+  const query = new URLSearchParams({ name, wish: action, ...(body.force === true && { force: "true" }) });
   const others = sources.nodes.filter((node) => node.name !== name);
   // Prefer another node, because one that is being removed may exit before it responds.
   const node =
@@ -47,10 +48,24 @@ export function nodeActionIn({ wish, action = wish }: NodeActionBody): unknown {
 }
 
 /** Returns 200 with `{ nodes: [{ name, zone, state, copies, moving, holdsControl }] }`, from any node's cluster map. */
-export async function listCopies(fetchJson: FetchJson, sources: NodeSources): Promise<HttpReply> {
+export function listCopies(fetchJson: FetchJson, sources: NodeSources): Promise<HttpReply> {
+  return readFromAny(fetchJson, sources, "/nodes");
+}
+
+/** Returns 200 with `{ reasons }` for which a drain or a removal would wait now, or the error with which it would be refused. */
+export async function checkNodeAction(
+  fetchJson: FetchJson,
+  sources: NodeSources,
+  { name, action }: NodeActionBody,
+): Promise<HttpReply> {
+  if (typeof name !== "string" || typeof action !== "string") return invalidBody;
+  return readFromAny(fetchJson, sources, `/node-check?${new URLSearchParams({ name, action }).toString()}`);
+}
+
+async function readFromAny(fetchJson: FetchJson, sources: NodeSources, path: string): Promise<HttpReply> {
   const node = await firstHealthy(fetchJson, sources);
   if (node === undefined) return noResponse;
-  const result = await fetchJson(`http://${node.http}/nodes`, { timeoutMs: sources.timeoutMs });
+  const result = await fetchJson(`http://${node.http}${path}`, { timeoutMs: sources.timeoutMs });
   if (result.kind === "reply") return { status: result.status, body: result.body };
   return failure(502, `${node.name} stopped responding: ${result.reason}.`);
 }

@@ -1,5 +1,9 @@
 // Runs a button's action: sends one request, then refreshes the page.
+import { byId, element } from "./dom.js";
 import { post, showMessage } from "./server.js";
+
+/** How long a restart waits for the control plane's permission. The list of problems says meanwhile what for. */
+const permissionMs = 15_000;
 
 /** Refreshes the page. It is set by page.js, which does the polling. @type {() => void} */
 let pollAgain = () => {};
@@ -45,8 +49,23 @@ export async function act(path, body, what, next) {
     return await post(path, body);
   } catch (error) {
     showMessage(`${what}: ${error.message}`);
+    if (error.cause?.isUnsafe === true) offerForce(path, body, what);
   } finally {
     // Refresh immediately, because a split can finish within a second.
     pollAgain();
   }
+}
+
+/** @param {string} target @param {string} what */
+export function restartWhenSafe(target, what) {
+  return act("planned-stop", { action: "restart", target, waitMs: permissionMs }, what);
+}
+
+/**
+ * Adds a button to the message of an operation that was refused as unsafe.
+ * @param {string} path @param {any} body @param {string} what
+ */
+function offerForce(path, body, what) {
+  const onclick = () => void act(path, { ...body, force: true }, what);
+  byId("message").append(" ", element("button", { type: "button", onclick }, `${what} anyway`));
 }

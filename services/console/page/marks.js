@@ -30,6 +30,7 @@ const markByState = {
   unknown: { icon: "waiting", severity: "warn" },
   starting: { icon: "waiting", severity: "warn" },
   draining: { icon: "waiting", severity: "warn" },
+  drained: { icon: "paused", severity: "warn" },
   shifted: { icon: "waiting", severity: "warn" },
   "slow network": { icon: "warning", severity: "warn" },
   unhealthy: { icon: "warning", severity: "bad" },

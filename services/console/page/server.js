@@ -36,5 +36,5 @@ function urlOf(/** @type {string} */ path) {
 async function bodyOf(reply) {
   const body = await reply.json().catch(() => ({}));
   if (reply.ok) return body;
-  throw new Error(body.error ?? body.problems?.join(" ") ?? `the console returned ${reply.status}`);
+  throw new Error(body.error ?? body.problems?.join(" ") ?? `the console returned ${reply.status}`, { cause: body });
 }

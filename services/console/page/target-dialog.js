@@ -1,6 +1,6 @@
 // The dialog of a region, a zone or a process: its facts, the buttons that stop and start it, and the form for
 // every other fault. Without a target it has only the form. It closes before it acts, so that the effect is visible.
-import { act } from "./actions.js";
+import { act, restartWhenSafe } from "./actions.js";
 import { byId, element, patch } from "./dom.js";
 import { faultForm } from "./faults.js";
 import { stateLabel } from "./icon.js";
@@ -86,7 +86,7 @@ export function actionButton(action, target, possible) {
       "aria-label": name,
       onclick: () => {
         byId("target").close();
-        void act(action, { target }, name);
+        void (action === "restart" ? restartWhenSafe(target, name) : act(action, { target }, name));
       },
     },
     labels[action],

@@ -77,15 +77,16 @@ export function zoneState({ state, members, cutOffFrom }) {
 
 /**
  * Returns the state to show for a process. One that still reaches another zone is "partly cut off".
- * @param {Process & { isDraining?: boolean, degraded?: object }} one
+ * @param {Process & { isDraining?: boolean, replicas?: number, degraded?: object }} one
  */
 export function processState(one) {
-  const { state, problem, cutOffFrom, isPartlyCutOff, isDraining, degraded, isStarting, isLate } = one;
+  const { state, problem, cutOffFrom, isPartlyCutOff, isDraining, replicas, degraded, isStarting, isLate } = one;
   // In the signals and the runbook, a silent process is one whose polls time out.
   if (state === "silent" && problem === "ECONNREFUSED" && !isStarting) return "refuses";
   if (state !== "running") return isStarting ? "starting" : isLate ? "unknown" : state;
-  if (cutOffFrom.length === 0) return isDraining === true ? "draining" : degraded ? "degraded" : state;
-  return isPartlyCutOff ? "partly cut off" : "cut off";
+  if (cutOffFrom.length > 0) return isPartlyCutOff ? "partly cut off" : "cut off";
+  if (isDraining === true) return replicas === 0 ? "drained" : "draining";
+  return degraded ? "degraded" : state;
 }
 
 /** Returns the faults of a process that neither its state nor a link shows, such as a slow disk. */

@@ -14,6 +14,7 @@
 //   POST /api/locate   { table, key?, sortKey?, join? } → a KeyLocation: the key's partition and replicas, the ring
 //   POST /api/split    { partition, at? };  POST /api/scrub  a ScrubRequest → { results }
 //   GET  /api/nodes    the replicas of each node;  POST /api/nodes { name, action: "drain", "use" or "remove" }
+//   POST /api/node-check { name, action } → { reasons } for which a drain or a removal is not safe now
 //   GET  /api/drills   the built-in drills and the built-in loads;  GET /api/drills/report  the last verdict as a page
 //   POST /api/drills   { name } or { load, perSecond? } → a DrillView;  POST /api/drills/check, /api/drills/stop
 //   GET  /api/drills/runs  the latest drills, { runs: ListedDrill[] };  GET /api/drills/report/ID  the report of one
@@ -46,6 +47,7 @@ import { Absences } from "@azimuth/operator/status/absences.ts";
 import { collectStatus, type Sources } from "@azimuth/operator/collect-status.ts";
 import { listFaults, type FaultSources } from "@azimuth/operator/send-fault.ts";
 import {
+  checkNodeAction,
   listCopies,
   requestNodeAction,
   type NodeSources,
@@ -240,6 +242,7 @@ function allActions(deps: ConsoleDeps, config: ConsoleConfig, parts: ConsolePart
       return splitPartition(deps.fetchJson, { nodes: config.nodes, partition, at, healthTimeoutMs, timeoutMs });
     },
     "/api/nodes": (body) => requestNodeAction(deps.fetchJson, nodeSourcesOf(config), (body ?? {}) as NodeActionBody),
+    "/api/node-check": (body) => checkNodeAction(deps.fetchJson, nodeSourcesOf(config), (body ?? {}) as NodeActionBody),
     "/api/scrub": (body) => requestScrub(deps.fetchJson, config, body),
     "/api/requests": (body) => sendRequest(access, body),
     "/api/events": (body) => serveEvents(watch, body),

@@ -1,6 +1,7 @@
 // Handles an operator's action on a node: POST /nodes?name=node-2&action=drain responds with the result, or with one
 // sentence that says why it failed. Any node accepts the request and passes it to the control plane, which decides. GET
 // /nodes shows the progress: the replicas that each node has according to the cluster map.
+import { describeBlockers } from "@azimuth/cluster/control/blockers.ts";
 import type { ControlClient } from "@azimuth/cluster/control/control-client.ts";
 import {
   nodeActionCommand,
@@ -15,6 +16,8 @@ import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 export interface NodeRequest {
   readonly name: string;
   readonly action: NodeAction;
+  /** Whether a drain or a removal takes unsafe steps. */
+  readonly force?: boolean;
 }
 
 /** The HTTP response. `already` means that the node was in the requested state before. */
@@ -23,6 +26,12 @@ export type NodeResponse = { readonly status: number } & {
     | { readonly name: string; readonly state: NodeState; readonly already: boolean }
     | { readonly error: string };
 };
+
+/** The response to GET /node-check?name=node-2&action=drain. Without reasons, the action would not have to wait now. */
+export interface NodeCheckResponse {
+  readonly status: number;
+  readonly json: { readonly reasons: readonly string[] } | { readonly error: string };
+}
 
 /** A node with the number of its replicas, here called copies. */
 export interface NodeCopies {
@@ -45,17 +54,17 @@ export function nodeRequestIn(query: URLSearchParams): NodeRequest | undefined {
   const name = query.get("name") ?? "";
   // `wish` is the older name of the parameter, and its name in the control command.
   const action = nodeActions.find((known) => known === (query.get("action") ?? query.get("wish")));
-  return name === "" || action === undefined ? undefined : { name, action };
+  return name === "" || action === undefined ? undefined : { name, action, ...(query.has("force") && { force: true }) };
 }
 
 export function requestNodeAction(
   controlClient: ControlClient,
-  { name, action }: NodeRequest,
+  { name, action, force = false }: NodeRequest,
   done: (response: NodeResponse) => void,
 ): void {
   // A removal is not retried, because a repeat would fail with "no such node".
   const options = { trace: "", deadlineMs, isIdempotent: action !== "remove" };
-  controlClient.send(nodeActionCommand(name, action), options, (response) =>
+  controlClient.send(nodeActionCommand(name, action, { force }), options, (response) =>
     done(
       response.status === "ok"
         ? responseOf(name, response.outcome)
@@ -64,8 +73,27 @@ export function requestNodeAction(
   );
 }
 
+/** Asks the control plane about a drain or a removal, and changes nothing. */
+export function checkNodeAction(
+  controlClient: ControlClient,
+  { name, action }: NodeRequest,
+  done: (response: NodeCheckResponse) => void,
+): void {
+  if (action === "use") return done(failure(400, "Only a drain and a removal can be checked."));
+  const operation = action === "drain" ? "CheckDrain" : "CheckRemoval";
+  controlClient.send({ operation, name }, { trace: "", deadlineMs, isIdempotent: true }, (response) => {
+    if (response.status !== "ok") return done(failure(503, `The control plane does not respond: ${response.reason}.`));
+    const { refused, blockers = [] } = response.outcome;
+    done(refused === undefined ? { status: 200, json: { reasons: describeBlockers(blockers) } } : refusal(refused));
+  });
+}
+
+function refusal({ type, message }: NonNullable<ControlOutcome["refused"]>): ReturnType<typeof failure> {
+  return failure(type === "NodeNotFound" ? 404 : 409, message);
+}
+
 function responseOf(name: string, { refused, node, ignored = false }: ControlOutcome): NodeResponse {
-  if (refused !== undefined) return failure(refused.type === "NodeNotFound" ? 404 : 409, refused.message);
+  if (refused !== undefined) return refusal(refused);
   return { status: 200, json: { name, state: node?.state ?? "up", already: ignored } };
 }
 

@@ -4,6 +4,7 @@ import type { ControlRequest } from "@azimuth/cluster/control/commands.ts";
 import { isControlOperation } from "@azimuth/cluster/control/control-operations.ts";
 import type { Instruction } from "@azimuth/cluster/control/instructions.ts";
 import type { NodeReport } from "@azimuth/cluster/control/node-report.ts";
+import type { AskToStopCommand, ReleaseStopCommand } from "@azimuth/cluster/control/stop-commands.ts";
 import type { WatchRequest } from "@azimuth/cluster/map/watch.ts";
 import type {
   PointReadCommand,
@@ -20,6 +21,7 @@ import {
   type ReplicationUpdate,
 } from "@azimuth/operations/replication/partition-commands.ts";
 import { isSearch } from "@azimuth/operations/vectors/vector-search.ts";
+import { isNames } from "@azimuth/operator/agent-commands.ts";
 import type { IndexWriteCommand } from "@azimuth/partition/indexes/index-writes.ts";
 import { isTransactionRead } from "@azimuth/partition/transactions/transaction-reads.ts";
 import { isTransactionCommand } from "@azimuth/partition/transactions/transaction-writes.ts";
@@ -121,12 +123,25 @@ export function indexWriteIn({ body }: RequestMessage): IndexWriteCommand {
 export function controlCommandIn({ body }: RequestMessage): ControlRequest {
   const command = decodeShaped<ControlRequest>(body, { operation: "string" });
   if (!isControlOperation(command.operation)) throw new MalformedBody("the control plane has no such operation");
+  if (command.operation === "AskToStop" || command.operation === "ReleaseStop") return stopCommandIn(command);
   if (command.operation === "DrawCapacity") {
     expectShape(command, { router: "string", draws: "list" });
     for (const draw of command.draws) {
       expectShape(draw, { tableId: "number", owner: "number", direction: "string" });
       expectShape(draw, { left: "quantity", used: "quantity", wanted: "quantity" });
     }
+  }
+  return command;
+}
+
+export function stopCommandIn(body: unknown): AskToStopCommand | ReleaseStopCommand {
+  expectShape(body, { operation: "string", holder: "string" });
+  const command = body as AskToStopCommand | ReleaseStopCommand;
+  if (command.operation === "AskToStop") {
+    if (command.waitsAs !== undefined) expectShape(command.waitsAs, { operation: "string", target: "string" });
+  } else if (command.operation !== "ReleaseStop") throw new MalformedBody("a body is no command on a stop");
+  for (const names of command.operation === "AskToStop" ? [command.nodes, command.routers] : [command.names]) {
+    if (!isNames(names)) throw new MalformedBody("a body has no list of names");
   }
   return command;
 }

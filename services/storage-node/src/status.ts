@@ -2,6 +2,7 @@
 // and `azimuth status` read it there; the node's metrics are computed from it.
 import type { Metered } from "@azimuth/capacity/partition-meter.ts";
 import type { PendingOperation } from "@azimuth/cluster/control/blockers.ts";
+import type { WaitingOperation } from "@azimuth/cluster/control/stop-commands.ts";
 import { degradationReason } from "@azimuth/cluster/events/describe-event.ts";
 import { controlGroup, type PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
 import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
@@ -82,6 +83,8 @@ export interface NodeStatus {
   readonly delays?: MeasuredDelays | undefined;
   /** The unfinished drains and rebalancing. Only the leader of the control plane has them. */
   readonly pendingOperations?: readonly PendingOperation[] | undefined;
+  /** The stops and restarts that wait for permission, if this node leads the control plane and there are any. */
+  readonly waitingStops?: readonly WaitingOperation[] | undefined;
 }
 
 /** Returns the name of a table, or "table/index" for a global index. */
@@ -171,6 +174,7 @@ export function nodeStatus(parts: {
   readonly relayed?: NodeStatus["relayed"];
   readonly delays?: NodeStatus["delays"];
   readonly pendingOperations?: NodeStatus["pendingOperations"];
+  readonly waitingStops?: NodeStatus["waitingStops"];
 }): NodeStatus {
   const { config, identity, host, follower, replicas, logStore, disk, degradation } = parts;
   const groups = (host?.groups() ?? []).flatMap((group): NodeGroupStatus[] => {
@@ -221,6 +225,7 @@ export function nodeStatus(parts: {
     relayed: parts.relayed,
     delays: parts.delays,
     pendingOperations: parts.pendingOperations,
+    ...(parts.waitingStops?.length ? { waitingStops: parts.waitingStops } : {}),
     retiredNodes: [...follower.nodes()].filter(({ retired }) => retired === true).length,
   };
 }

@@ -45,8 +45,10 @@ import type { NoticeMessage, RequestMessage, WireMessage } from "@azimuth/rpc/me
 import { createRequester, type Requester } from "@azimuth/rpc/requests.ts";
 import type { Transport } from "@azimuth/rpc/transport.ts";
 import {
+  checkNodeAction,
   requestNodeAction,
   copiesOfNodes,
+  type NodeCheckResponse,
   type NodeResponse,
   type NodeCopies,
   type NodeRequest,
@@ -76,7 +78,7 @@ export interface StorageNode {
   start(): void;
   /** True once it has a number, its replicas are open and it has a map. */
   isReady(): boolean;
-  readonly probes: Pick<NodeProbes, "readiness" | "prepareStop">;
+  readonly probes: Pick<NodeProbes, "readiness" | "prepareStop" | "askToStop">;
   status(): NodeStatus;
   /** Returns what the partitions of all nodes served in the last hours, if this node has a replica of group 0. */
   heat(table: string | undefined): NodeHeat;
@@ -84,6 +86,8 @@ export interface StorageNode {
   split(request: SplitRequest, done: (response: SplitResponse) => void): void;
   /** Sends the control plane an operator's action on a node, this one or another. */
   action(request: NodeRequest, done: (response: NodeResponse) => void): void;
+  /** Asks the control plane whether a drain or a removal is safe now, and changes nothing. */
+  checkAction(request: NodeRequest, done: (response: NodeCheckResponse) => void): void;
   /** Whether all objects in the archive have been encrypted, by this node's cluster map. */
   isArchiveEncrypted(): boolean;
   /** Records in the control plane that the archive is encrypted. `done` gets the reason if that failed. */
@@ -195,6 +199,8 @@ class NodeProcess implements StorageNode {
       log,
       membershipProblem: () => registration.problem(),
       isRemoved: () => registration.isRemoved(),
+      name,
+      controlClient: this.#connection.controlClient,
       view: {
         requester,
         follower,
@@ -305,6 +311,7 @@ class NodeProcess implements StorageNode {
       past: this.#past,
       expired: this.#expired,
       versions: this.#versions,
+      probes: this.probes,
       archives: this.#archives,
       partitions: this.#partitions,
       identity: () => this.#identity,
@@ -392,6 +399,7 @@ class NodeProcess implements StorageNode {
   }
 
   #peerDown(peer: string): void {
+    this.probes.noteGone(peer);
     this.#opened?.control.current()?.watches.remove(peer);
     const node = this.#names.numberOf(peer);
     if (node !== 0) this.#opened?.host.peerDown(node);
@@ -421,6 +429,7 @@ class NodeProcess implements StorageNode {
       isShifted: isShifted(this.#deps),
       relayed: this.#relays?.relayedLinks(),
       delays: this.#opened?.host.delays(),
+      waitingStops: this.#opened?.control.current()?.plane.waitingStops(),
       pendingOperations: this.#opened?.control.current()?.plane.pendingOperations(),
     });
   }
@@ -452,6 +461,10 @@ class NodeProcess implements StorageNode {
 
   action(request: NodeRequest, done: (response: NodeResponse) => void): void {
     requestNodeAction(this.#connection.controlClient, request, done);
+  }
+
+  checkAction(request: NodeRequest, done: (response: NodeCheckResponse) => void): void {
+    checkNodeAction(this.#connection.controlClient, request, done);
   }
 
   copies(): readonly NodeCopies[] {

@@ -6,6 +6,11 @@ import { ProbedCluster } from "./probed-cluster.ts";
 
 const seeds = Number(process.env["AZIMUTH_STOP_SEEDS"] ?? 1);
 
+async function refusal(cluster: ProbedCluster, name: string): Promise<string> {
+  const permission = await cluster.prepareStop(name);
+  return permission.mayStop ? "granted" : permission.reason;
+}
+
 /** Returns each group's highest commit index, from the replicas themselves. */
 function commitsOf({ world }: ProbedCluster): ReadonlyMap<number, number> {
   const commitByGroup = new Map<number, number>();
@@ -86,8 +91,8 @@ test("a grant holds up the peers until it expires, and a node that never joined 
     assert.deepEqual(await cluster.prepareStop("node-1"), { mayStop: true });
     cluster.world.startAll();
     await cluster.untilReady("node-2");
-    const reason = "node-1, which also holds the control plane, is stopping.";
-    assert.deepEqual(await cluster.prepareStop("node-2"), { mayStop: false, reason });
+    await cluster.world.sleep(2000);
+    assert.match(await refusal(cluster, "node-2"), /^node-1 has permission to stop, and it is needed for the quorum/);
     await cluster.untilGranted("node-2");
     assert.ok(cluster.world.now() >= 60_000);
   });
@@ -102,12 +107,8 @@ test("a node waits until its routers have found a peer that has restarted", asyn
     world.network.cut("router-1", "node-3");
     world.startNode("node-3");
     await cluster.untilReady("node-3");
-    await cluster.prepareStop("node-1");
     await world.sleep(4000);
-    assert.deepEqual(await cluster.prepareStop("node-1"), {
-      mayStop: false,
-      reason: "router-1 has not connected to node-3 yet.",
-    });
+    assert.match(await refusal(cluster, "node-1"), /^router-1 has not connected to node-3 yet/);
     world.network.healAll();
     await world.sleep(2000);
     assert.deepEqual(await cluster.prepareStop("node-1"), { mayStop: true });
@@ -121,14 +122,17 @@ test("a node waits until the replicas of a lost peer are replaced", async () => 
     const { nodes, control } = cluster.operator.map();
     const [lost, asking] = control!.voters.map((voter) => nodes.find(({ number }) => number === nodeOfReplica(voter))!);
     cluster.world.crashNode(lost!.name);
-    const reason = `${lost!.name}, which also holds the control plane, does not respond.`;
-    assert.deepEqual(await cluster.prepareStop(asking!.name), { mayStop: false, reason });
+    await cluster.world.sleep(5000);
+    assert.match(
+      await refusal(cluster, asking!.name),
+      new RegExp(`^${lost!.name} does not respond, .* the control plane`),
+    );
     await cluster.untilGranted(asking!.name);
     assert.ok(!cluster.operator.map().control!.voters.map(nodeOfReplica).includes(lost!.number));
   });
 });
 
-test("a node may stop if it has been without a quorum for some seconds, but not if it completes one", async () => {
+test("a node may stop neither if it completes a quorum, nor if the control plane cannot say", async () => {
   const cluster = new ProbedCluster("quorum");
   const { world } = cluster;
   await cluster.run(async () => {
@@ -138,7 +142,9 @@ test("a node may stop if it has been without a quorum for some seconds, but not 
       assert.equal((await cluster.prepareStop("node-1")).mayStop, false);
     }
     world.crashNode("node-2");
-    assert.equal((await cluster.prepareStop("node-1")).mayStop, false);
+    await world.sleep(20_000);
+    assert.match(await refusal(cluster, "node-1"), /^The control plane does not respond/);
+    for (const name of ["node-2", "node-3"]) world.startNode(name);
     await cluster.untilGranted("node-1");
   });
 });

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import type { NodeAction } from "@azimuth/cluster/control/commands.ts";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import type { Readiness, StopPermission } from "@azimuth/operator/hosting/readiness.ts";
+import type { StoppableCluster, TargetProcess } from "@azimuth/operator/stops/perform-stop.ts";
 import { within } from "@azimuth/simulation/checks/within.ts";
 import type { Operator } from "@azimuth/simulation/world/operator.ts";
 import { World, type WorldOptions } from "@azimuth/simulation/world/world.ts";
@@ -11,6 +12,7 @@ import type { StorageNode } from "../src/storage-node.ts";
 
 const limitMs = 180_000;
 const writePauseMs = 100;
+const restartMs = 500;
 
 export class ProbedCluster {
   readonly world: World;
@@ -88,6 +90,37 @@ export class ProbedCluster {
   async stopGracefully(name: string): Promise<void> {
     await this.#call<void>(name, 5000, (node, done) => node.drain(() => node.stop(done)));
     this.world.crashNode(name);
+  }
+
+  /** Returns the cluster as an operator's planned stop reaches it. */
+  stoppable(): StoppableCluster {
+    const { world } = this;
+    const processesOf = (target: string): readonly TargetProcess[] => {
+      const stateOf = (name: string) => (world.isUp(name) ? "serving" : "down");
+      if (world.routers.has(target)) return [{ name: target, kind: "request-router", state: stateOf(target) }];
+      return [...world.nodes.values()]
+        .filter(({ member }) => [member.name, member.zone].includes(target))
+        .map(({ member: { name } }) => ({ name, kind: "storage-node", state: stateOf(name) }));
+    };
+    return {
+      clock: { now: () => world.now(), after: (ms, callback) => world.time.after(ms, callback) },
+      resolve: async (place) => ({ place, processes: processesOf(place) }),
+      ask: (command) => {
+        const asked = this.names.find((name) => world.isUp(name)) ?? "";
+        return this.#call(asked, 5000, (node, done) => node.probes.askToStop(command, done));
+      },
+      act: async (action, place) => {
+        const actOn = async ({ name, kind, state }: TargetProcess): Promise<void> => {
+          if (kind === "request-router") return world.crashRouter(name);
+          if (action !== "start" && state === "serving") await this.stopGracefully(name);
+          await world.sleep(restartMs);
+          if (action !== "stop" && !world.isUp(name)) world.startNode(name);
+        };
+        await Promise.all(processesOf(place).map(actOn));
+        return { status: 200, body: {} };
+      },
+      readinessProblem: (name) => this.readiness(name).then((found) => (found.ready ? undefined : found.reason)),
+    };
   }
 
   async #call<Result>(

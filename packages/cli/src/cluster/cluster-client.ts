@@ -7,6 +7,7 @@ import { EventReader } from "@azimuth/console/event-reader.ts";
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import { isResponseFault } from "@azimuth/faults/fault-names.ts";
 import { serializeFault } from "@azimuth/faults/legacy-names.ts";
+import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import { fetchJsonOf } from "@azimuth/local-cluster/local-agent.ts";
 import { readLocalCluster } from "@azimuth/local-cluster/local-files.ts";
 import { actOnProcesses } from "@azimuth/operator/act-on-processes.ts";
@@ -19,11 +20,13 @@ import { heatMap, type HeatMap } from "@azimuth/operator/heat/heat-map.ts";
 import { loginHeaders, type FetchJson, type FetchResult } from "@azimuth/operator/http.ts";
 import { fieldOf, stringAt } from "@azimuth/operator/json-fields.ts";
 import type { LocateRequest } from "@azimuth/operator/locate/locate-key.ts";
-import { listCopies, requestNodeAction } from "@azimuth/operator/node-actions.ts";
+import { checkNodeAction, listCopies, requestNodeAction } from "@azimuth/operator/node-actions.ts";
 import { requestScrub } from "@azimuth/operator/scrub/request-scrub.ts";
 import type { ScrubRequest } from "@azimuth/operator/scrub/scrub-report.ts";
 import { endFaults, listFaults, sendFault } from "@azimuth/operator/send-fault.ts";
 import { splitPartition } from "@azimuth/operator/split-partition.ts";
+import { performStop, type StopRequest } from "@azimuth/operator/stops/perform-stop.ts";
+import { stoppableCluster } from "@azimuth/operator/stops/stoppable-cluster.ts";
 import { collectTrace } from "@azimuth/tracing/collect-trace.ts";
 import { collectRequestLog } from "@azimuth/tracing/request-log.ts";
 import type { RequestLogQuery } from "@azimuth/tracing/trace-types.ts";
@@ -56,7 +59,9 @@ export interface Response {
 }
 
 export interface NodeManager {
-  request(name: string, action: NodeAction): Promise<Response>;
+  request(name: string, action: NodeAction, options?: { readonly force: boolean }): Promise<Response>;
+  /** Asks whether an action is safe now, and changes nothing. */
+  check(name: string, action: "drain" | "remove"): Promise<Response>;
   listReplicas(): Promise<Response>;
 }
 
@@ -74,6 +79,8 @@ export interface ClusterClient {
   heat(table: string, minutes: number | undefined): Promise<HeatMap>;
   locate(request: LocateRequest): Promise<Response>;
   act(command: ProcessCommand, target: string): Promise<Response>;
+  /** Stops or restarts a target if the control plane permits it. */
+  plannedStop(request: StopRequest): Promise<Response>;
   split(partition: number, at: string | undefined): Promise<Response>;
   /** Starts or continues scrubs, and returns their results so far. */
   scrub(request: ScrubRequest): Promise<Response>;
@@ -167,6 +174,12 @@ function localClient(
           ? throughConsole.act(command, target)
           : actOnProcesses(fetchJson, { ...actionSources, action: command.action, target, from: command.from }),
       ),
+    plannedStop: (request) =>
+      whenRunning(async () =>
+        (await concernsService({ kind: request.action, target: request.target }))
+          ? throughConsole.plannedStop(request)
+          : performStop(stoppableCluster({ clock: createRealClock(), fetchJson, status }, actionSources), request),
+      ),
     // The code that encodes keys is large, and no other command needs it.
     locate: async (request) =>
       (await import("@azimuth/operator/locate/locate-key.ts")).locateKey({ fetchJson, status }, sources, request),
@@ -185,7 +198,9 @@ function localClient(
     startIncident: (request) => whenRunning(() => throughConsole.startIncident(request)),
     endIncident: () => whenRunning(() => throughConsole.endIncident()),
     nodes: {
-      request: (name, action) => whenRunning(() => requestNodeAction(fetchJson, nodeSources, { name, action })),
+      request: (name, action, options) =>
+        whenRunning(() => requestNodeAction(fetchJson, nodeSources, { name, action, ...options })),
+      check: (name, action) => whenRunning(() => checkNodeAction(fetchJson, nodeSources, { name, action })),
       listReplicas: () => whenRunning(() => listCopies(fetchJson, nodeSources)),
     },
   };
@@ -232,6 +247,14 @@ function remoteClient(fetchJson: FetchJson, console: string): ClusterClient {
     capacity: async () => bodyWithList<CapacityReport>(await get("capacity"), "tables"),
     heat: async (table, minutes) => bodyWithList<HeatMap>(await post("heat", { table, minutes }), "blocks"),
     act: ({ action, from }, target) => post(action, { target, from }),
+    async plannedStop(request) {
+      const { action, target, forMs, force, waitMs = 0, catchUpMs = 0 } = request;
+      const response = await post("planned-stop", request, 2 * actionTimeoutMs + waitMs + catchUpMs);
+      if (response.status !== 404 || !errorOf(response).includes("planned-stop")) return response;
+      if (force !== true)
+        throw new CommandError(`${console} is an older console, which can ${action} only with --force.`);
+      return forMs === undefined ? post(action, { target }) : post("faults", { kind: action, target, forMs });
+    },
     locate: (request) => post("locate", request),
     split: (partition, at) => post("split", { partition, at }),
     scrub: (request) => post("scrub", request),
@@ -244,7 +267,9 @@ function remoteClient(fetchJson: FetchJson, console: string): ClusterClient {
     endIncident: () => post("incident/end", {}, incidentEndTimeoutMs),
     nodes: {
       // Consoles of every version accept the action under this member name.
-      request: (name, action) => post("nodes", { name, wish: action }),
+      request: (name, action, options) =>
+        post("nodes", { name, wish: action, ...(options?.force === true && options) }),
+      check: (name, action) => post("node-check", { name, action }),
       listReplicas: () => get("nodes"),
     },
   };

@@ -40,10 +40,7 @@ async function execute(cluster: ClusterClient, command: FaultCommand, now: () =>
     case "inject": {
       const outcomes: Outcome[] = [];
       for (const spec of command.specs) {
-        const response = await cluster.injectFault(spec);
-        // A fault that ends immediately is not listed in the response.
-        const lines = [...textsAt(response.body, "damage", "sentence"), ...linesOf(response)];
-        outcomes.push(outcomeOf(response, lines, `${describeFault(spec)}.`));
+        outcomes.push(injectionOutcome(await cluster.injectFault(spec), spec, now()));
       }
       return { text: outcomes.map(({ text }) => text).join("\n"), isFailure: outcomes.some((one) => one.isFailure) };
     }
@@ -61,6 +58,12 @@ async function execute(cluster: ClusterClient, command: FaultCommand, now: () =>
       return outcomeOf(response, [...ended, ...restarted], "No faults were active: nothing changed.");
     }
   }
+}
+
+export function injectionOutcome(response: Response, spec: FaultSpec, now: number): Outcome {
+  // A fault that ends immediately is not listed in the response.
+  const faults = listedFaults(response.body).map((fault) => lineOf(fault, now));
+  return outcomeOf(response, [...textsAt(response.body, "damage", "sentence"), ...faults], `${describeFault(spec)}.`);
 }
 
 function outcomeOf(response: Response, lines: readonly string[], whenEmpty: string): Outcome {

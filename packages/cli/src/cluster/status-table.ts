@@ -219,7 +219,8 @@ function tokensText({ firstToken, lastToken, keyRange, splitting }: PartitionVie
 
 function nodeText(node: NodeView, options: TableOptions): string {
   const isReachable = node.state === "running" && !isCutOff(node);
-  if (isReachable && node.isDraining) return styled("draining", "yellow", options.colour);
+  if (isReachable && node.isDraining)
+    return styled(node.replicas === 0 ? "drained" : "draining", "yellow", options.colour);
   return isReachable && node.degraded ? styled("degraded", "yellow", options.colour) : stateText(node, options);
 }
 

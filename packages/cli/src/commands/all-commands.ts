@@ -20,6 +20,7 @@ import { capacity, cost, events, logs, status } from "./inspect.ts";
 import { run, serve } from "./launch.ts";
 import { locate } from "./locate.ts";
 import { addNode, drain, encrypt, recover, removeNode, scrub, split } from "./operate.ts";
+import { restart } from "./planned-stop.ts";
 import { simulate } from "./simulate.ts";
 import { exportTable, importTable, replicate } from "./transfer.ts";
 
@@ -28,6 +29,7 @@ import { exportTable, importTable, replicate } from "./transfer.ts";
 const commands = [
   withSettings(start),
   stop,
+  restart,
   reset,
   env,
   status,
@@ -39,7 +41,7 @@ const commands = [
   resume,
   heal,
   faults,
-  ...faultShortcuts.filter(({ name }) => name !== stop.name),
+  ...faultShortcuts.filter(({ name }) => name !== stop.name && name !== restart.name),
   ...faultCommands,
   locate,
   split,
@@ -118,9 +120,9 @@ export const commandSet: CommandSet = {
     "Experiment on the cluster": ["simulate"],
     "Drill your own code": ["drill", "compose", "init", "explore", "run", "serve"],
     "Learn or teach replication": ["exercise"],
-    "Run a cluster": ["start", "stop", "reset", "env", "completion"],
+    "Run a cluster": ["start", "stop", "restart", "reset", "env", "completion"],
     Inspect: ["status", "events", "logs", "explain", "locate", "capacity", "cost"],
-    "Inject faults": ["kill", "restart", "pause", "resume", "cut", "fault", "faults", "heal"],
+    "Inject faults": ["kill", "pause", "resume", "cut", "fault", "faults", "heal"],
     "Manage data and nodes": [
       "import",
       "export",

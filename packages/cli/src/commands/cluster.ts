@@ -8,13 +8,14 @@ import type { ProcessCommand } from "../cluster/cluster-client.ts";
 import type { ClusterCommand } from "../cluster-commands.ts";
 import { UsageError } from "../command-error.ts";
 import type { CommandContext } from "../context.ts";
-import type { FaultCommand } from "../cluster/fault-commands.ts";
+import type { PlannedStop } from "../cluster/planned-stop.ts";
 import { defineCommand, type Flag, type FlagValues } from "../parser/definition.ts";
 import { shells, type Shell } from "../shell.ts";
 import { dataFlag, jsonFlag, targetArgument, whereFlags } from "./common.ts";
-import { faultShortcuts, processCommand, runOnCluster } from "./fault.ts";
+import { processCommand, runOnCluster } from "./fault.ts";
+import { plannedStop, plannedStopFlags, plannedTarget, runPlannedStop } from "./planned-stop.ts";
 
-type Input = ClusterCommand | ProcessCommand | FaultCommand;
+type Input = ClusterCommand | ProcessCommand | PlannedStop;
 
 const advanced = "Advanced options";
 export const optionFlags = Object.fromEntries(clusterOptions.flatMap(flagsOfOption));
@@ -56,28 +57,25 @@ export const start = defineCommand({
   run,
 });
 
-const stopFault = faultShortcuts.find(({ name }) => name === "stop") as (typeof faultShortcuts)[number];
-
 export const stop = defineCommand({
   name: "stop",
-  summary: "Stop the local cluster, or shut a process down gracefully",
-  details: "The data is kept. A node transfers its leaderships before it exits.",
-  arguments: [optionalTarget],
+  summary: "Stop the local cluster, or a process when that is safe",
+  details:
+    "The data is kept. With TARGET, it waits while the stop would cost a partition its quorum, or the clients their " +
+    "last router. A node transfers its leaderships before it exits. `azimuth fault stop` does not check.",
+  arguments: [{ ...plannedTarget, optional: true }],
   flags: {
-    ...stopFault.flags,
-    ...targetFlags,
     for: { value: "DURATION", description: "Start TARGET again after this time" },
+    ...plannedStopFlags,
+    ...targetFlags,
   },
   examples: [
     ["azimuth stop", "Stop the cluster"],
     ["azimuth stop node-2 --for 30s", "Stop one node for 30 seconds"],
   ],
   parse(words): Input {
-    if (words.args.length > 0) return stopFault.parse(words);
-    rejectWithoutTarget(
-      words.flags,
-      Object.keys(stopFault.flags).filter((name) => name !== "data"),
-    );
+    if (words.args.length > 0) return plannedStop("stop", words.args, words.flags);
+    rejectWithoutTarget(words.flags, ["for", "console", ...Object.keys(plannedStopFlags)]);
     return { kind: "stop-cluster", data: words.flags.data };
   },
   run,
@@ -159,6 +157,7 @@ function rejectWithoutTarget(flags: FlagValues, names: readonly string[]): void 
 }
 
 async function run(context: CommandContext, input: Input): Promise<number | void> {
+  if (input.kind === "planned-stop") return runPlannedStop(context, input);
   if ("where" in input) return runOnCluster(context, input);
   return (await import("../cluster-commands.ts")).runClusterCommand(context, input);
 }

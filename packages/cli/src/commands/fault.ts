@@ -203,7 +203,7 @@ function isLeader(target: string): boolean {
 }
 
 /** Joins the three words of an unquoted `leader of Orders`. */
-function joinLeaders(words: readonly string[]): readonly string[] {
+export function joinLeaders(words: readonly string[]): readonly string[] {
   const targets: string[] = [];
   for (let at = 0; at < words.length;) {
     const length = words[at] === "leader" && words[at + 1] === "of" && at + 2 < words.length ? 3 : 1;

@@ -6,6 +6,7 @@ import type { CommandContext } from "../context.ts";
 import type { NodeCommand } from "../nodes/node-commands.ts";
 import { defineCommand, type Argument } from "../parser/definition.ts";
 import { jsonFlag, parseDurationFlag, parseWhere, targetArgument, whereFlags } from "./common.ts";
+import { parseSafety, safetyFlags } from "./planned-stop.ts";
 
 const nodeArgument: Argument = {
   name: "NODE",
@@ -47,21 +48,30 @@ export const split = defineCommand({
 export const addNode = defineCommand({
   name: "add-node",
   summary: "Add a storage node to a zone",
-  details: "Replicas move to the new node from the others in its zone. This needs a local cluster.",
-  flags: { zone: { value: "ZONE", description: "The zone of the new node (required)" }, ...whereFlags },
+  details:
+    "Replicas move to the new node from the others in its zone, each when that is safe. This needs a local cluster.",
+  flags: {
+    zone: { value: "ZONE", description: "The zone of the new node (required)" },
+    ...safetyFlags,
+    force: { description: "Start the node even if it cannot join now" },
+    ...whereFlags,
+  },
   examples: [["azimuth add-node --zone az-1", "Add a node and watch the rebalancing"]],
   parse({ flags }) {
     if (flags.zone === undefined) throw new UsageError("add-node needs a zone: add-node --zone az-1");
-    return { kind: "add-node", zone: flags.zone, where: parseWhere(flags) };
+    return { kind: "add-node", zone: flags.zone, ...parseSafety(flags), where: parseWhere(flags) };
   },
   run: runNodeCommand,
 });
 
 export const drain = defineCommand({
   name: "drain",
-  summary: "Move all replicas off a node, without downtime",
+  summary: "Move all replicas off a node",
+  details:
+    "A replica moves only when that fails no request. Otherwise the drain waits, and says for what. It continues " +
+    "after Ctrl-C, until the node is empty or `--undo` cancels it.",
   arguments: [nodeArgument],
-  flags: { undo: { description: "Put the node back into service" }, ...whereFlags },
+  flags: { undo: { description: "Put the node back into service" }, ...safetyFlags, ...whereFlags },
   examples: [
     ["azimuth drain node-2", "Empty a node"],
     ["azimuth drain --undo node-2", "Use it again"],
@@ -70,6 +80,7 @@ export const drain = defineCommand({
     kind: "drain-node",
     name,
     undo: flags.undo === true,
+    ...parseSafety(flags),
     where: parseWhere(flags),
   }),
   run: runNodeCommand,
@@ -78,21 +89,37 @@ export const drain = defineCommand({
 export const removeNode = defineCommand({
   name: "remove-node",
   summary: "Remove a drained node from the cluster",
-  details: "On a local cluster it also stops the node's process and deletes its data.",
+  details:
+    "On a local cluster it also stops the node's process and deletes its data. A node that holds replicas is never removed.",
   arguments: [nodeArgument],
-  flags: whereFlags,
+  flags: { ...safetyFlags, ...whereFlags },
   examples: [["azimuth remove-node node-2", "Remove a node after `azimuth drain node-2`"]],
-  parse: ({ flags, args: [name = ""] }) => ({ kind: "remove-node", name, where: parseWhere(flags) }),
+  parse: ({ flags, args: [name = ""] }) => ({
+    kind: "remove-node",
+    name,
+    ...parseSafety(flags),
+    where: parseWhere(flags),
+  }),
   run: runNodeCommand,
 });
 
 export const encrypt = defineCommand({
   name: "encrypt",
   summary: "Encrypt a running cluster's data, node by node",
-  details: "Clients are served throughout. Run it again to resume after an interruption. This needs a local cluster.",
-  flags: { "key-file": { value: "FILE", description: "The key, which is created if it is missing" }, ...whereFlags },
+  details:
+    "Each node restarts when that is safe. Run it again to resume after an interruption. This needs a local cluster.",
+  flags: {
+    "key-file": { value: "FILE", description: "The key, which is created if it is missing" },
+    ...safetyFlags,
+    ...whereFlags,
+  },
   examples: [["azimuth encrypt --key-file ~/azimuth.key", "Encrypt all nodes and the archive"]],
-  parse: ({ flags }) => ({ kind: "encrypt", keyFile: flags["key-file"], where: parseWhere(flags) }),
+  parse: ({ flags }) => ({
+    kind: "encrypt",
+    keyFile: flags["key-file"],
+    ...parseSafety(flags),
+    where: parseWhere(flags),
+  }),
   run: runNodeCommand,
 });
 

@@ -1,16 +1,18 @@
 // Runs `azimuth encrypt` on a running local cluster: records the key, restarts the nodes one by one, each of which
 // encrypts its directory as it starts, and then has a node encrypt the archive (the data for backups and restores). A
-// node is stopped only while all replicas are up to date, so every partition keeps its quorum. Running it again resumes
-// after an interruption.
+// node is stopped only with the control plane's permission. Running it again resumes after an interruption.
+import { randomUUID } from "node:crypto";
 import { existsSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { unfinishedFolder } from "@azimuth/archive/real-folder-store.ts";
+import { listText } from "@azimuth/foundation/text/words.ts";
 import { collectStatus } from "@azimuth/operator/collect-status.ts";
-import { stringAt } from "@azimuth/operator/json-fields.ts";
+import { stringAt, textsAt } from "@azimuth/operator/json-fields.ts";
 import { hasDataKey } from "@azimuth/storage/encryption/real-data-key.ts";
-import { askAgent } from "@azimuth/local-cluster/local-agent.ts";
 import { archiveFolder, type LocalCluster } from "@azimuth/local-cluster/local-plan.ts";
 import { withPlan, type LocalDeps } from "../nodes/add-node.ts";
+import { errorOf, type ClusterClient } from "../cluster/cluster-client.ts";
+import { stopWhenSafe, type Safety } from "../cluster/planned-stop.ts";
 import { CommandError } from "../command-error.ts";
 import { keyFileOf, nodeFolders, rejectEncryptionInMemory, settleKey } from "@azimuth/local-cluster/local-key.ts";
 
@@ -18,10 +20,16 @@ const pollMs = 200;
 const statusMs = 2000;
 /** The number of polls between two "Waiting for" messages. */
 const pollsPerMessage = 50;
+/** How long each node waits for permission. The command can be repeated. */
+const permissionMs = 120_000;
 const archiveMs = 86_400_000;
 
-export function encryptCluster(deps: LocalDeps, keyFile: string | undefined): Promise<void> {
-  const { directory, fetchJson, print } = deps;
+export function encryptCluster(
+  deps: LocalDeps,
+  client: ClusterClient,
+  { keyFile, force, dryRun }: Safety & { readonly keyFile: string | undefined },
+): Promise<void> {
+  const { directory, print } = deps;
   return withPlan(deps, async (cluster) => {
     rejectEncryptionInMemory(cluster);
     if (cluster.regions !== undefined) {
@@ -33,16 +41,25 @@ export function encryptCluster(deps: LocalDeps, keyFile: string | undefined): Pr
     if (!cluster.processes.some((process) => process.arguments.includes("--key-reference"))) {
       throw new CommandError("This cluster was started by an earlier version: stop it and start it again first.");
     }
-    await untilUpToDate(deps, cluster);
+    await untilUpToDate(deps, cluster, { awaitsReplicas: false });
+    const request = { action: "restart", holder: randomUUID(), force, dryRun, waitMs: permissionMs } as const;
+    const plain = cluster.nodes.map(({ name }) => name).filter((name) => !hasDataKey(join(directory, name)));
+    if (dryRun) {
+      for (const target of plain) await stopWhenSafe(deps, client, { ...request, target });
+      const answer =
+        plain.length === 0 ? "No node has to restart" : `It is safe to restart ${listText(plain)} in turn now`;
+      return print(`${answer}. Nothing was changed.\n`);
+    }
     settleKey({ directory, keyFile, notify: (message) => print(`${message}\n`) });
     const unfinished = join(directory, archiveFolder, unfinishedFolder);
     const leftByCrashes = existsSync(unfinished) ? readdirSync(unfinished) : [];
     for (const { name } of cluster.nodes) {
-      if (!hasDataKey(join(directory, name))) {
-        const problem = await askAgent(fetchJson, cluster, "restart", name);
-        if (problem !== undefined) throw new CommandError(problem);
+      if (plain.includes(name)) {
+        const response = await stopWhenSafe(deps, client, { ...request, target: name });
+        if (response.status !== 200)
+          throw new CommandError(textsAt(response.body, "problems", "")[0] ?? errorOf(response));
       }
-      await untilUpToDate(deps, cluster);
+      await untilUpToDate(deps, cluster, { awaitsReplicas: !force });
       print(`${name} is encrypted.\n`);
     }
     await encryptArchive(deps, cluster);
@@ -54,8 +71,12 @@ export function encryptCluster(deps: LocalDeps, keyFile: string | undefined): Pr
   });
 }
 
-/** Waits until every node responds and every replica has applied what was committed at the previous poll. */
-async function untilUpToDate({ fetchJson, wait, print, line }: LocalDeps, cluster: LocalCluster): Promise<void> {
+/** Waits until every node responds and, with `awaitsReplicas`, every replica has applied what the last poll saw. */
+async function untilUpToDate(
+  { fetchJson, wait, print, line }: LocalDeps,
+  cluster: LocalCluster,
+  { awaitsReplicas }: { readonly awaitsReplicas: boolean },
+): Promise<void> {
   let commitByGroup = new Map<number, number>();
   for (let polls = 1; ; polls++) {
     const sources = { ...cluster, timeoutMs: statusMs, listsDeletedTables: true };
@@ -73,7 +94,9 @@ async function untilUpToDate({ fetchJson, wait, print, line }: LocalDeps, cluste
         replicas.length < voters ||
         replicas.some(({ applied }) => applied < (commitByGroup.get(group) ?? Infinity)),
     );
-    const awaited = nodes.find(({ state }) => state === "silent")?.name ?? (behind && `partition ${behind.group}`);
+    const awaited =
+      nodes.find(({ state }) => state === "silent")?.name ??
+      (awaitsReplicas ? behind && `partition ${behind.group}` : undefined);
     if (awaited === undefined) return;
     if (polls % pollsPerMessage === 0) print(`Waiting for ${awaited}.\n`);
     commitByGroup = new Map(partitions.map(({ group, commit }) => [group, commit]));

@@ -3,6 +3,7 @@
 // removed from the plan again.
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
+import { controlGroup } from "@azimuth/cluster/map/cluster-map.ts";
 import type { ProcessesReply } from "@azimuth/operator/agent-commands.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";
 import { stringAt } from "@azimuth/operator/json-fields.ts";
@@ -13,6 +14,7 @@ import { readLocalCluster, writeLocalCluster } from "@azimuth/local-cluster/loca
 import type { LocalCluster } from "@azimuth/local-cluster/local-plan.ts";
 import { chooseNodePorts } from "@azimuth/local-cluster/local-ports.ts";
 import type { NodeManager } from "../cluster/cluster-client.ts";
+import { overrideAdvice, type Safety } from "../cluster/planned-stop.ts";
 import { CommandError } from "../command-error.ts";
 import { StartLogs } from "@azimuth/local-cluster/start-failure.ts";
 import { withNode } from "@azimuth/local-cluster/change-plan.ts";
@@ -30,22 +32,49 @@ export type PlanDeps = Pick<LocalDeps, "fetchJson" | "directory" | "print">;
 
 const reloadMs = 60_000;
 
-export async function addNode(deps: LocalDeps, manager: NodeManager, zone: string): Promise<void> {
+export async function addNode(
+  deps: LocalDeps,
+  manager: NodeManager,
+  { zone, force, dryRun }: Safety & { readonly zone: string },
+): Promise<void> {
   const { print } = deps;
-  const name = await withPlan(deps, (cluster) => startNode(deps, cluster, zone));
-  print(`${name} is running in ${zone}, and replicas are moving to it. Ctrl-C ends only this report.\n`);
+  const name = await withPlan(deps, async (cluster) => {
+    requireZone(cluster, zone);
+    if (!force) await requireControlPlane(deps);
+    return dryRun ? undefined : startNode(deps, cluster, zone);
+  });
+  if (name === undefined) return print(`It is safe to add a node to ${zone} now. Nothing was changed.\n`);
+  print(`${name} is running in ${zone}, and gets replicas when that is safe. Ctrl-C ends only this report.\n`);
   let replicas = 0;
   let down: readonly string[] = [];
-  const end = await watchReplicas(deps, manager, (nodes) => {
-    replicas = nodes.find((node) => node.name === name)?.replicas ?? 0;
-    down = nodes.filter((node) => node.state === "down" && node.replicas > 0).map((node) => node.name);
-    return rebalanceProgress(name, nodes);
-  });
+  const end = await watchReplicas(
+    deps,
+    manager,
+    (nodes) => {
+      replicas = nodes.find((node) => node.name === name)?.replicas ?? 0;
+      down = nodes.filter((node) => node.state === "down" && node.replicas > 0).map((node) => node.name);
+      return rebalanceProgress(name, nodes);
+    },
+    name,
+  );
   const condition = down.length === 0 ? "" : ` when the replicas of ${down.join(", ")} are back or replaced`;
   print(
     end === "done"
       ? `${name} holds ${replicasText(replicas)}: ${zone} is balanced.\n`
       : `${name} holds ${replicasText(replicas)}; more will follow${condition}.\n`,
+  );
+}
+
+function requireZone({ nodes }: LocalCluster, zone: string): void {
+  const zones = [...new Set(nodes.map((node) => node.zone))];
+  if (!zones.includes(zone)) throw new CommandError(`There is no zone ${zone}; there are ${zones.join(", ")}.`);
+}
+
+/** A new node harms nothing, because the control plane checks each move to it. But it cannot join without a quorum. */
+async function requireControlPlane({ status }: LocalDeps): Promise<void> {
+  if ((await status()).partitions.some(({ group, quorum }) => group === controlGroup && quorum)) return;
+  throw new CommandError(
+    `The control plane has no quorum, so a node could not join. Restore it first. ${overrideAdvice}`,
   );
 }
 
@@ -68,8 +97,7 @@ export async function withPlan<Result>(
 
 export async function startNode(deps: PlanDeps, cluster: LocalCluster, zone: string): Promise<string> {
   const { directory } = deps;
-  const zones = [...new Set(cluster.nodes.map((node) => node.zone))];
-  if (!zones.includes(zone)) throw new CommandError(`There is no zone ${zone}; there are ${zones.join(", ")}.`);
+  requireZone(cluster, zone);
   const name = nextNodeName(cluster.nodes, readdirSync(directory));
   const logs = new StartLogs(directory, [name]);
   const { release, ...ports } = await chooseNodePorts(cluster.ports);

@@ -3,7 +3,10 @@
 import { AwakeTime } from "@azimuth/foundation/awake-clock.ts";
 import { countText } from "@azimuth/foundation/text/words.ts";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
+import { textsAt } from "@azimuth/operator/json-fields.ts";
+import { waitingText } from "@azimuth/operator/status/waiting-operations.ts";
 import { errorOf, type NodeManager } from "../cluster/cluster-client.ts";
+import { overrideAdvice, type Safety } from "../cluster/planned-stop.ts";
 import { CommandError } from "../command-error.ts";
 import { replicaCounts, unknownNode, type NodeReplicas } from "./replica-counts.ts";
 
@@ -14,12 +17,14 @@ export interface ProgressDeps {
   readonly wait: (ms: number) => Promise<unknown>;
   /** Returns the full command line that runs `azimuth WORDS` on this cluster. */
   readonly line: (words: string) => string;
-  readonly status: () => Promise<Pick<ClusterStatus, "partitions">>;
+  readonly status: () => Promise<Pick<ClusterStatus, "partitions" | "waiting">>;
 }
 
 const pollMs = 500;
 /** The interval between reports of a copy, which takes minutes for a large partition. */
 const copiesMs = 10_000;
+/** The time without progress after which the cluster is asked what the operation waits for. */
+const reasonMs = 2000;
 /** The time without progress after which a stall is reported. */
 const stallMs = 30_000;
 /** The time for which the cluster may be unresponsive before the command fails. */
@@ -31,24 +36,32 @@ const staleMapMsMax = 10_000;
 export async function drainNode(
   deps: ProgressDeps & { readonly canAdd: boolean },
   manager: NodeManager,
-  name: string,
+  { name, force, dryRun }: Safety & { readonly name: string },
 ): Promise<void> {
   const { print, line, now } = deps;
   const before = await replicaCounts(manager);
   const node = before.find((one) => one.name === name);
   if (node === undefined) throw unknownNode(name, before);
-  const response = await manager.request(name, "drain");
+  const response = dryRun ? await manager.check(name, "drain") : await manager.request(name, "drain", { force });
   if (response.status !== 200) {
     const addLine = line(`add-node --zone ${node.zone}`);
     const advice = response.status === 409 && deps.canAdd ? ` \`${addLine}\` adds one.` : "";
     throw new CommandError(`${errorOf(response)}${advice}`);
   }
+  if (dryRun) {
+    const reasons = textsAt(response.body, "reasons", "").join(" ");
+    if (reasons !== "") throw new CommandError(`A drain of ${name} would wait now. ${reasons} ${overrideAdvice}`);
+    return print(`It is safe to drain ${name} now. Nothing was changed.\n`);
+  }
   const began = now();
   if (node.replicas > 0) {
-    print(`${name} is being drained: its replicas move to other nodes. Ctrl-C ends only this report.\n`);
+    print(
+      `${name} is being drained${force ? "" : ": each replica moves when that is safe"}. Ctrl-C ends only this report.\n`,
+    );
     const describe = drainProgress(deps, name);
-    while ((await watchReplicas(deps, manager, describe)) === "stalled") {
-      print(`  nothing has moved for ${stallMs / 1000} s: \`${line("status")}\` shows what is missing\n`);
+    const undo = `\`${line(`drain --undo ${name}`)}\` cancels the drain`;
+    while ((await watchReplicas(deps, manager, describe, name)) === "stalled") {
+      print(`  nothing has moved for ${stallMs / 1000} s: \`${line("status")}\` shows what is missing, and ${undo}\n`);
     }
   }
   const after = node.replicas > 0 ? `, after ${Math.round((now() - began) / 1000)} s` : "";
@@ -58,7 +71,16 @@ export async function drainNode(
   );
 }
 
-export async function undoDrain({ print }: ProgressDeps, manager: NodeManager, name: string): Promise<void> {
+export async function undoDrain(
+  { print }: ProgressDeps,
+  manager: NodeManager,
+  { name, dryRun }: Safety & { readonly name: string },
+): Promise<void> {
+  if (dryRun) {
+    const nodes = await replicaCounts(manager);
+    if (!nodes.some((node) => node.name === name)) throw unknownNode(name, nodes);
+    return print(`It is safe to put ${name} back into service. Nothing was changed.\n`);
+  }
   const response = await manager.request(name, "use");
   if (response.status === 404) throw unknownNode(name, await replicaCounts(manager));
   if (response.status !== 200) throw new CommandError(errorOf(response));
@@ -88,11 +110,15 @@ export function replicasText(count: number): string {
   return countText(count, "replica");
 }
 
-/** Prints each new message of `describe` until it returns undefined, or neither it nor a copy advances for too long. */
+/**
+ * Prints each new message of `describe` until it returns undefined, or neither it nor a copy advances for too long. It
+ * also prints what the moves to or from the node `name` wait for.
+ */
 export async function watchReplicas(
   deps: ProgressDeps,
   manager: NodeManager,
   describe: (nodes: readonly NodeReplicas[]) => string | undefined,
+  name?: string,
 ): Promise<"done" | "stalled"> {
   const { print, wait } = deps;
   const awake = new AwakeTime(deps, unresponsiveMsMax / 2);
@@ -101,6 +127,8 @@ export async function watchReplicas(
   let changedAt = now();
   let respondedAt = now();
   let copiesAt = now();
+  let reasonAt = now();
+  let lastReason: string | undefined;
   const highestByPhase = new Map<string, number>();
   for (; ; awake.tick()) {
     const nodes = await replicaCounts(manager).catch((error: unknown) => {
@@ -121,9 +149,21 @@ export async function watchReplicas(
       if (await reportCopies(deps, highestByPhase)) changedAt = now();
       copiesAt = now();
     }
+    if (name !== undefined && now() - Math.max(changedAt, reasonAt) >= reasonMs) {
+      const reason = await findReason(deps, name);
+      if (reason !== undefined && reason !== lastReason) print(`  ${reason}\n`);
+      lastReason = reason;
+      reasonAt = now();
+    }
     if (now() - changedAt > stallMs) return "stalled";
     await wait(pollMs);
   }
+}
+
+async function findReason({ status }: ProgressDeps, name: string): Promise<string | undefined> {
+  const { waiting = [] } = await status().catch(() => ({ waiting: [] }));
+  const own = waiting.find(({ operation, target }) => target === name && /^(drain|rebalance)$/.test(operation));
+  return own && waitingText(own);
 }
 
 /** Prints the copies that have advanced beyond their highest positions, and returns whether there are any. */

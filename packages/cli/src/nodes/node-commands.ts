@@ -5,6 +5,7 @@ import { resolve } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import { fetchJsonOf } from "@azimuth/local-cluster/local-agent.ts";
 import { connect } from "../cluster/cluster-client.ts";
+import type { Safety } from "../cluster/planned-stop.ts";
 import { CommandError } from "../command-error.ts";
 import type { CommandContext } from "../context.ts";
 import { encryptCluster } from "../encryption/encrypt-cluster.ts";
@@ -12,13 +13,15 @@ import { dataDirectory } from "../invocation.ts";
 import type { Where } from "../where.ts";
 import { addNode, type LocalDeps } from "./add-node.ts";
 import { drainNode, undoDrain, type ProgressDeps } from "./drain-node.ts";
-import { removeRemoteNode, removeNode } from "./remove-node.ts";
+import { checkRemoval, removeRemoteNode, removeNode } from "./remove-node.ts";
 
-export type NodeCommand =
-  | { readonly kind: "add-node"; readonly zone: string; readonly where: Where }
-  | { readonly kind: "drain-node"; readonly name: string; readonly undo: boolean; readonly where: Where }
-  | { readonly kind: "encrypt"; readonly keyFile: string | undefined; readonly where: Where }
-  | { readonly kind: "remove-node"; readonly name: string; readonly where: Where };
+export type NodeCommand = Safety &
+  (
+    | { readonly kind: "add-node"; readonly zone: string; readonly where: Where }
+    | { readonly kind: "drain-node"; readonly name: string; readonly undo: boolean; readonly where: Where }
+    | { readonly kind: "encrypt"; readonly keyFile: string | undefined; readonly where: Where }
+    | { readonly kind: "remove-node"; readonly name: string; readonly where: Where }
+  );
 
 export async function runNodeCommand(context: CommandContext, command: NodeCommand): Promise<void> {
   const { invocation, print, now } = context;
@@ -34,19 +37,23 @@ export async function runNodeCommand(context: CommandContext, command: NodeComma
   switch (command.kind) {
     case "drain-node":
       return command.undo
-        ? undoDrain(deps, manager, command.name)
-        : drainNode({ ...deps, canAdd: isLocal }, manager, command.name);
+        ? undoDrain(deps, manager, command)
+        : drainNode({ ...deps, canAdd: isLocal }, manager, command);
     case "add-node":
       if (!isLocal) throw new CommandError(remoteAddMessage);
       // This throws if the cluster is not running.
       await manager.listReplicas();
-      return addNode(local, manager, command.zone);
+      return addNode(local, manager, command);
     case "encrypt":
       if (!isLocal) throw new CommandError("Remote nodes are encrypted by restarting each with --key-file.");
       await manager.listReplicas();
-      return encryptCluster(local, command.keyFile && resolve(invocation.folder, command.keyFile));
+      return encryptCluster(local, cluster, {
+        ...command,
+        keyFile: command.keyFile && resolve(invocation.folder, command.keyFile),
+      });
     case "remove-node":
-      return isLocal ? removeNode(local, manager, command.name) : removeRemoteNode(deps, manager, command.name);
+      if (command.dryRun) return checkRemoval(deps, manager, command.name);
+      return isLocal ? removeNode(local, manager, command) : removeRemoteNode(deps, manager, command);
   }
 }
 

@@ -9,7 +9,8 @@ import type { Member } from "@azimuth/operator/members.ts";
 import { removeNodeFolder } from "@azimuth/local-cluster/directory-layout.ts";
 import { writeLocalCluster } from "@azimuth/local-cluster/local-files.ts";
 import type { LocalCluster } from "@azimuth/local-cluster/local-plan.ts";
-import { errorOf, type NodeManager } from "../cluster/cluster-client.ts";
+import { errorOf, type NodeManager, type Response } from "../cluster/cluster-client.ts";
+import { overrideAdvice } from "../cluster/planned-stop.ts";
 import { CommandError } from "../command-error.ts";
 import { reload, withPlan, type LocalDeps, type PlanDeps } from "./add-node.ts";
 import { withoutNode } from "@azimuth/local-cluster/change-plan.ts";
@@ -23,11 +24,16 @@ const pollMs = 100;
 /** The time that a node gets to delete its last replica after the map says that it has none. */
 const emptyWithinMs = 5_000;
 
-export async function removeNode(deps: LocalDeps, manager: NodeManager, name: string): Promise<void> {
+interface Removal {
+  readonly name: string;
+  readonly force: boolean;
+}
+
+export async function removeNode(deps: LocalDeps, manager: NodeManager, { name, force }: Removal): Promise<void> {
   const { directory, print, line } = deps;
   await withPlan(deps, async (cluster) => {
     if (cluster.nodes.every((node) => node.name !== name)) throw unknownNode(name, cluster.nodes);
-    await removeFromMap(deps, manager, { name, isPlanned: true });
+    await removeFromMap(deps, manager, { name, force, isPlanned: true });
     const data = join(directory, name);
     const dataNote = (await discardNode(deps, cluster, name))
       ? "its data folder is deleted"
@@ -37,21 +43,45 @@ export async function removeNode(deps: LocalDeps, manager: NodeManager, name: st
 }
 
 /** Removes a node of a remote cluster, whose process is managed by others. */
-export async function removeRemoteNode(deps: ProgressDeps, manager: NodeManager, name: string): Promise<void> {
-  await removeFromMap(deps, manager, { name, isPlanned: false });
+export async function removeRemoteNode(
+  deps: ProgressDeps,
+  manager: NodeManager,
+  { name, force }: Removal,
+): Promise<void> {
+  await removeFromMap(deps, manager, { name, force, isPlanned: false });
   deps.print(`${name} is removed from the cluster: its process or container can be stopped and deleted.\n`);
 }
 
+export async function checkRemoval(deps: ProgressDeps, manager: NodeManager, name: string): Promise<void> {
+  const response = await manager.check(name, "remove");
+  if (response.status !== 200) throw await refusalOf(deps, manager, name, response);
+  deps.print(`It is safe to remove ${name} now. Nothing was changed.\n`);
+}
+
 async function removeFromMap(
+  deps: ProgressDeps,
+  manager: NodeManager,
+  { name, force, isPlanned }: Removal & { readonly isPlanned: boolean },
+): Promise<void> {
+  const response = await manager.request(name, "remove", { force });
+  if (response.status === 200 || (response.status === 404 && isPlanned)) return;
+  throw await refusalOf(deps, manager, name, response);
+}
+
+async function refusalOf(
   { line }: ProgressDeps,
   manager: NodeManager,
-  { name, isPlanned }: { readonly name: string; readonly isPlanned: boolean },
-): Promise<void> {
-  const response = await manager.request(name, "remove");
-  if (response.status === 200 || (response.status === 404 && isPlanned)) return;
-  if (response.status === 404) throw unknownNode(name, await replicaCounts(manager));
-  const advice = response.status === 409 ? ` \`${line(`drain ${name}`)}\` empties it.` : "";
-  throw new CommandError(`${errorOf(response)}${advice}`);
+  name: string,
+  response: Response,
+): Promise<CommandError> {
+  if (response.status !== 404 && response.status !== 409) return new CommandError(errorOf(response));
+  const nodes = await replicaCounts(manager);
+  const node = nodes.find((one) => one.name === name);
+  if (node === undefined) return unknownNode(name, nodes);
+  if (response.status === 404) return new CommandError(errorOf(response));
+  const isInUse = node.state === "up" || node.replicas > 0;
+  const advice = isInUse ? `\`${line(`drain ${name}`)}\` empties it.` : overrideAdvice;
+  return new CommandError(`${errorOf(response)} ${advice}`);
 }
 
 /** Stops a node that has left the cluster map. Returns whether it was empty, in which case its folder is deleted. */

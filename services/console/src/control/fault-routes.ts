@@ -3,6 +3,7 @@
 // console claims the cluster here, and injects the faults that end with its claim.
 import { parseFault } from "@azimuth/faults/parse-fault.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
+import type { Random } from "@azimuth/foundation/random.ts";
 import { actOnProcesses } from "@azimuth/operator/act-on-processes.ts";
 import { processActions } from "@azimuth/operator/agent-commands.ts";
 import { claimLeaseMs, sendClaimToAgents, type Claim } from "@azimuth/operator/agents/claim.ts";
@@ -15,15 +16,19 @@ import {
   type FaultSources,
   type FaultsReply,
 } from "@azimuth/operator/send-fault.ts";
+import { performStop } from "@azimuth/operator/stops/perform-stop.ts";
+import { stoppableCluster } from "@azimuth/operator/stops/stoppable-cluster.ts";
 import { namesProgram } from "@azimuth/zonal-service/instances/placement.ts";
 import { awaitLeaders } from "./await-cluster.ts";
 import { ControlError } from "./control-error.ts";
 import { actOnProgram, restartInstancesIn, sendSplitFault, type InstanceFaultDeps } from "./instance-faults.ts";
 import type { Observations } from "./observations.ts";
+import { readStopRequest } from "./planned-stop.ts";
 import { readMembers } from "./read-members.ts";
 
 export interface FaultRouteDeps extends InstanceFaultDeps {
   readonly clock: Clock;
+  readonly random: Random;
   readonly observations: Observations;
 }
 
@@ -77,7 +82,17 @@ export function faultRoutes(deps: FaultRouteDeps, sources: FaultSources): Readon
           : actOnProcesses(fetchJson, { ...sources, action, target, from }),
       );
     };
+  const plannedStop: Route = (body) =>
+    performStop(
+      {
+        ...stoppableCluster(deps, sources),
+        act: (action, target, forMs) =>
+          action === "stop" && forMs !== undefined ? inject({ kind: action, target, forMs }) : act(action)({ target }),
+      },
+      readStopRequest(body, deps.random),
+    );
   return {
+    "/api/planned-stop": async (body) => plannedStop(body),
     "/api/faults": inject,
     "/api/claim": (body) => sendClaimToAgents(fetchJson, sources.agents, body),
     "/api/claim/faults": (body) => inject(body, { leaseMs: claimLeaseMs }),

@@ -1,10 +1,13 @@
 // What a mystery incident needs from the console, and the requests to the cluster that its parts share.
+import { toHex } from "@azimuth/foundation/bytes.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import type { Sources } from "@azimuth/operator/collect-status.ts";
 import type { HttpReply } from "@azimuth/operator/http.ts";
 import { stringAt, textsAt } from "@azimuth/operator/json-fields.ts";
 import { requestNodeAction, type NodeActionBody } from "@azimuth/operator/node-actions.ts";
+import { performStop } from "@azimuth/operator/stops/perform-stop.ts";
+import { stoppableCluster } from "@azimuth/operator/stops/stoppable-cluster.ts";
 import type { DrillManager, DrillManagerDeps, DrillText } from "../drill-manager.ts";
 import type { ServiceAccess } from "../service-access.ts";
 import type { FaultMask } from "./fault-mask.ts";
@@ -25,12 +28,22 @@ export interface IncidentCluster extends Sources {
   readonly balancer?: string | undefined;
 }
 
+const holderBytes = 8;
+/** How long a restart waits for permission, while the operator waits for its response. */
+const permissionMs = 5000;
+
 export function forActions(cluster: IncidentCluster): Sources {
   return { ...cluster, timeoutMs: cluster.actionTimeoutMs };
 }
 
 export function changeNode(deps: IncidentDeps, cluster: IncidentCluster, change: NodeActionBody): Promise<HttpReply> {
   return requestNodeAction(deps.fetchJson, { ...forActions(cluster), healthTimeoutMs: cluster.timeoutMs }, change);
+}
+
+export function restartWhenSafe(deps: IncidentDeps, cluster: IncidentCluster, target: string): Promise<HttpReply> {
+  const holder = toHex(deps.random.bytes(holderBytes));
+  const request = { action: "restart", target, holder, waitMs: permissionMs } as const;
+  return performStop(stoppableCluster(deps, forActions(cluster)), request);
 }
 
 /** Returns null for a successful reply. */

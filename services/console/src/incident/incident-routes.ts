@@ -5,7 +5,7 @@
 //   POST /api/incident/declare, /api/incident/hint
 //   POST /api/incident/answer, /api/incident/withdraw, /api/incident/mitigate  { name, where: [place] } of a Choice
 import { failure, type HttpReply, type HttpRequest } from "@azimuth/operator/http.ts";
-import { stringAt } from "@azimuth/operator/json-fields.ts";
+import { fieldOf, stringAt } from "@azimuth/operator/json-fields.ts";
 import { nodeActionIn, type NodeActionBody } from "@azimuth/operator/node-actions.ts";
 import { catchingErrors } from "../control/control-api.ts";
 import { ControlError } from "../control/control-error.ts";
@@ -26,6 +26,7 @@ type Route = (body: unknown) => HttpReply | Promise<HttpReply>;
 type Routes = Readonly<Record<string, Route>>;
 
 const limits = { answers: 4, reports: 100, mitigations: 100 } as const;
+const plannedStopPath = "/api/planned-stop";
 /** The routes that would add a fault, or remove the incident's table. */
 const refusedPaths = [
   "drills",
@@ -122,13 +123,14 @@ export function withIncidentActions(incidents: IncidentManager, others: Routes):
 function observed(incidents: IncidentManager, path: string, serve: Route): Route {
   return (body) => {
     const { running, isBusy } = incidents;
-    if (!isBusy) return serve(body);
+    if (!isBusy || (path === plannedStopPath && fieldOf(body, "dryRun") === true)) return serve(body);
     const action = mitigationIn(path, body);
     if (action !== undefined && running !== undefined && running.record.actions.length < limits.mitigations) {
       // The incident's own shift has a lease.
       return running.mitigate(action, action.name === "shift" ? undefined : async () => serve(body));
     }
-    if (refusedPaths.includes(path)) return failure(409, "A mystery incident is in progress: end it first.");
+    const isStop = path === plannedStopPath && stringAt(body, "action") === "stop";
+    if (isStop || refusedPaths.includes(path)) return failure(409, "A mystery incident is in progress: end it first.");
     if (path === "/api/heal" && stringAt(body, "id") === null) void incidents.end("Healing ended the incident.");
     return serve(body);
   };
@@ -137,7 +139,8 @@ function observed(incidents: IncidentManager, path: string, serve: Route): Route
 function mitigationIn(path: string, body: unknown): Pick<Action, "name" | "place"> | undefined {
   const place = stringAt(body, path === "/api/nodes" ? "name" : "target");
   if (place === null) return undefined;
-  const verb = path === "/api/faults" ? stringAt(body, "kind") : path.slice("/api/".length);
+  const member = { "/api/faults": "kind", [plannedStopPath]: "action" }[path];
+  const verb = member === undefined ? path.slice("/api/".length) : stringAt(body, member);
   if (verb === "restart" || verb === "shift") return { name: verb, place };
   const isDrain = verb === "nodes" && nodeActionIn(body as NodeActionBody) === "drain";
   return isDrain ? { name: "drain", place } : undefined;

@@ -11,11 +11,10 @@ import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import { describeFault, nameOf } from "@azimuth/faults/fault-names.ts";
 import { withKeysHidden } from "@azimuth/faults/key-filter.ts";
 import { Ending, sleep } from "@azimuth/harness/sleep.ts";
-import { actOnProcesses } from "@azimuth/operator/act-on-processes.ts";
 import type { Claim } from "@azimuth/operator/agents/claim.ts";
 import { listedFaults } from "@azimuth/operator/agents/listed-faults.ts";
 import { withKeptConnections, type FetchJson, type HttpReply } from "@azimuth/operator/http.ts";
-import { listAt } from "@azimuth/operator/json-fields.ts";
+import { fieldOf, listAt } from "@azimuth/operator/json-fields.ts";
 import { checkerName } from "@azimuth/operator/request-record.ts";
 import { listFaults, sendFault, type FaultsReply } from "@azimuth/operator/send-fault.ts";
 import { classifyResponse, isRetryable, type Service } from "@azimuth/operator/signed-client.ts";
@@ -23,7 +22,14 @@ import { LoadError } from "@azimuth/runs/loads/load.ts";
 import { ServiceClient } from "@azimuth/runs/loads/service-client.ts";
 import { viewOf } from "../drill-view.ts";
 import { recordVerdict } from "./drill-result.ts";
-import { changeNode, errorOf, forActions, type IncidentCluster, type IncidentDeps } from "./incident-deps.ts";
+import {
+  changeNode,
+  errorOf,
+  forActions,
+  restartWhenSafe,
+  type IncidentCluster,
+  type IncidentDeps,
+} from "./incident-deps.ts";
 import type { Action, ClientSecond, HiddenFault, IncidentRecord } from "./incident-record.ts";
 import { BatchJob, createTable, incidentTable, raiseTableLimit } from "./incident-table.ts";
 import type { IncidentPlan, PlannedStep } from "./plan-incident.ts";
@@ -139,6 +145,11 @@ export class IncidentRun {
     const sending = send();
     this.#mitigating.push(sending);
     const reply = await sending;
+    // A restart that the control plane has refused has done nothing, and its caller may ask many times.
+    if (fieldOf(reply.body, "isUnsafe") === true && listAt(reply.body, "started").length === 0) {
+      this.record.actions.splice(this.record.actions.indexOf(action), 1);
+      return reply;
+    }
     // A silent agent of another host makes the reply an error too.
     const isApplied = listAt(reply.body, "processes").length + listAt(reply.body, "faults").length > 0;
     Object.assign(action, { ended: clock.wallNow(), error: isApplied ? null : errorOf(reply) });
@@ -149,7 +160,7 @@ export class IncidentRun {
     const target = place ?? "";
     switch (name) {
       case "restart":
-        return actOnProcesses(this.#deps.fetchJson, { ...forActions(this.#cluster), action: name, target });
+        return restartWhenSafe(this.#deps, this.#cluster, target);
       case "drain":
         return changeNode(this.#deps, this.#cluster, { name: target, action: name });
       case "shift":

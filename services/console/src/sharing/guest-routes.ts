@@ -67,6 +67,8 @@ export const routesByGuestAccess = {
     "POST /api/stop",
     "POST /api/start",
     "POST /api/restart",
+    "POST /api/planned-stop",
+    "POST /api/node-check",
     "POST /api/pause",
     "POST /api/resume",
     "POST /api/cut",

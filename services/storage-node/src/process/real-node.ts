@@ -18,6 +18,7 @@ import { checkTlsFolder } from "@azimuth/foundation/tls/real-certificates.ts";
 import type { MemberHost } from "@azimuth/operator/hosting/process-host.ts";
 import { readinessResponse, type Readiness, type StopPermission } from "@azimuth/operator/hosting/readiness.ts";
 import { scrubRequestIn, unreadableScrub } from "@azimuth/operator/scrub/request-scrub.ts";
+import { MalformedBody } from "@azimuth/rpc/body-codec.ts";
 import { createLinkMetrics } from "@azimuth/rpc/link-metrics.ts";
 import { networkRoute } from "@azimuth/rpc/network-route.ts";
 import type { StreamTransport } from "@azimuth/rpc/stream-transport.ts";
@@ -30,7 +31,8 @@ import { NodeTracer } from "@azimuth/tracing/recording/node-tracer.ts";
 import { createRealSpanRecorder } from "@azimuth/tracing/recording/real-span-recorder.ts";
 import { parseNodeArguments } from "../arguments.ts";
 import type { CorruptResult } from "../scrub/corrupt-value.ts";
-import { nodeRequestIn, unreadableNodeAction, type NodeResponse } from "../node-request.ts";
+import { nodeRequestIn, unreadableNodeAction, type NodeCheckResponse, type NodeResponse } from "../node-request.ts";
+import { stopCommandIn } from "../request-bodies.ts";
 import { splitRequestIn, unreadableSplit, type SplitResponse } from "../split-request.ts";
 import { createNodeMetrics } from "../node-metrics.ts";
 import type { NodeStorage, StorageOptions } from "./real-storage.ts";
@@ -163,6 +165,15 @@ function adminRoutes(node: StorageNode, transport: StreamTransport, metrics: Pro
     "GET /readiness": () => new Promise<Readiness>(node.probes.readiness).then(readinessResponse),
     "POST /prepare-stop": () =>
       new Promise<StopPermission>(node.probes.prepareStop).then((json) => ({ status: 200, json })),
+    "POST /stops": async ({ readJson }: AdminRequest) => {
+      try {
+        const command = stopCommandIn(await readJson());
+        return { status: 200, json: await new Promise<StopPermission>((done) => node.probes.askToStop(command, done)) };
+      } catch (error) {
+        if (!(error instanceof MalformedBody)) throw error;
+        return { status: 400, json: { error: error.message } };
+      }
+    },
     "GET /status": () => ({
       status: 200,
       json: { ...node.status(), peers: transport.peers(), servingMs: Math.round(clock.now() - servingSince) },
@@ -193,6 +204,12 @@ function adminRoutes(node: StorageNode, transport: StreamTransport, metrics: Pro
     "GET /placement": () => ({ status: 200, json: node.placement() }),
     "GET /map": ({ query }: AdminRequest) => ({ status: 200, json: node.tableMap(query.get("table") ?? "") }),
     "GET /nodes": () => ({ status: 200, json: { nodes: node.copies() } }),
+    "GET /node-check": ({ query }: AdminRequest) =>
+      new Promise<NodeCheckResponse>((resolve) => {
+        const request = nodeRequestIn(query);
+        if (request === undefined) resolve(unreadableNodeAction);
+        else node.checkAction(request, resolve);
+      }),
     "POST /nodes": ({ query }: AdminRequest) =>
       new Promise<NodeResponse>((resolve) => {
         const request = nodeRequestIn(query);

@@ -1,4 +1,6 @@
 // Connects a node's readiness and its permission to stop, and serves both to its peers.
+import type { NodeReport } from "@azimuth/cluster/control/node-report.ts";
+import type { AskToStopCommand, ReleaseStopCommand } from "@azimuth/cluster/control/stop-commands.ts";
 import type { Readiness, StopPermission } from "@azimuth/operator/hosting/readiness.ts";
 import { ownState, type PeerStateRequest, type PeerStateResponse } from "./peer-state.ts";
 import { NodeReadiness, type ReadinessDeps } from "./readiness.ts";
@@ -10,10 +12,16 @@ export interface NodeProbes {
   readiness(done: (readiness: Readiness) => void): void;
   /** Decides within three seconds whether the node may stop now. After a grant, its peers wait for it to return. */
   prepareStop(done: (permission: StopPermission) => void): void;
+  /** Forwards an operator's command on a permission to stop any processes. */
+  askToStop(command: AskToStopCommand | ReleaseStopCommand, done: (permission: StopPermission) => void): void;
+  /** Returns what the node's reports say for the sake of those permissions. */
+  reported(): Pick<NodeReport, "routers" | "isNew" | "isStopping">;
   /** Responds to a peer's request. */
   peerState(request: PeerStateRequest, done: (state: PeerStateResponse) => void): void;
   /** Records a router's ping. */
   notePing(router: string): void;
+  /** Records the end of a connection. */
+  noteGone(peer: string): void;
 }
 
 export function createNodeProbes(deps: ReadinessDeps & Omit<StopPermissionDeps, "routers">): NodeProbes {
@@ -24,6 +32,13 @@ export function createNodeProbes(deps: ReadinessDeps & Omit<StopPermissionDeps, 
     readiness: (done) => readiness.check(done),
     prepareStop: (done) => stop.request(done),
     notePing: (router) => routers.notePing(router),
+    noteGone: (peer) => routers.noteGone(peer),
+    askToStop: (command, done) => stop.forward(command, done),
+    reported: () => ({
+      routers: routers.recent(),
+      ...(routers.isNew && { isNew: true }),
+      ...(stop.flag === "granted" && { isStopping: true }),
+    }),
     peerState({ check }, done) {
       const respond = (): void =>
         done(

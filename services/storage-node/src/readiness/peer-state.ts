@@ -1,8 +1,9 @@
 // The request by which a node reads the state of another: the progress of its replicas, and whether it is about to
-// stop. It is sent only while someone asks for a node's readiness (readiness.ts) or for permission to stop it
-// (stop-permission.ts). One response covers all Raft groups of a node.
+// stop. It is sent only while someone asks for a node's readiness (readiness.ts) or for its turn to stop
+// (turns-during-upgrade.ts). One response covers all Raft groups of a node.
 import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
 import { controlGroup, type PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
+import { replicaOn } from "@azimuth/cluster/map/replica-fate.ts";
 import { nodeOfReplica, type GroupStatus, type ReplicationHost } from "@azimuth/replication/host-api.ts";
 import { decodeBody, encodeBody } from "@azimuth/rpc/body-codec.ts";
 import type { Requester } from "@azimuth/rpc/requests.ts";
@@ -89,6 +90,13 @@ export function ownState(
 export function openReplica(view: NodeView, group: number): GroupStatus | undefined {
   const status = view.host()?.status(group);
   return status?.initialised === true ? status : undefined;
+}
+
+/** Returns the groups with an open replica here. A learner counts, because it may become a voter at any moment. */
+export function heldGroups(view: NodeView): readonly PartitionRecord[] {
+  return [...view.follower.groups()].filter(
+    (record) => replicaOn(record, view.number()) !== undefined && openReplica(view, record.partition) !== undefined,
+  );
 }
 
 /** Returns the other nodes that hold replicas of these groups. A learner may be a voter before the map says so. */

@@ -22,6 +22,11 @@ export class RouterContacts {
     this.#pingedAtByRouter.set(router, this.#clock.now());
   }
 
+  /** Forgets a process whose connection has ended. */
+  noteGone(name: string): void {
+    this.#pingedAtByRouter.delete(name);
+  }
+
   recent(): readonly string[] {
     this.#forgetOld();
     return [...this.#pingedAtByRouter.keys()];

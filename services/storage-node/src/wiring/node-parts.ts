@@ -24,6 +24,7 @@ import { replicaIdOf } from "@azimuth/replication/host-api.ts";
 import type { Plain, WireMessage } from "@azimuth/rpc/messages.ts";
 import type { Requester } from "@azimuth/rpc/requests.ts";
 import type { Transport } from "@azimuth/rpc/transport.ts";
+import type { NodeProbes } from "../readiness/node-probes.ts";
 import type { PeerVersions } from "../readiness/peer-versions.ts";
 import { createControl, type Control } from "../control.ts";
 import { createControlMembership, type ControlMembership } from "../control-membership.ts";
@@ -64,6 +65,7 @@ export interface NodeContext {
   readonly past: PastStates;
   readonly expired: ExpiredCounts;
   readonly versions: PeerVersions;
+  readonly probes: Pick<NodeProbes, "reported">;
   readonly archives: TableArchives | undefined;
   readonly partitions: () => Iterable<Partition>;
   readonly identity: () => Identity;
@@ -204,7 +206,7 @@ function wireReporter(context: NodeContext, host: NodeReplicationHost, idleRepor
     followTables: () => context.opened()?.housekeeping.followTables(),
     sendReadRate: (node, rate) => context.sendToNode(node, notice(readRateTopic, rate)),
     send: (report) => {
-      const message = notice(nodeReportTopic, report as unknown as Plain);
+      const message = notice(nodeReportTopic, { ...report, ...context.probes.reported() } as unknown as Plain);
       for (const node of context.names.controlNodes()) context.sendToNode(node, message);
     },
   });

@@ -1,0 +1,80 @@
+// Runs `azimuth stop TARGET` and `azimuth restart TARGET`, which act only with the control plane's permission. The wait
+// consists of short requests, so that each new reason is printed, and Ctrl-C leaves nothing pending.
+import { randomUUID } from "node:crypto";
+import { fieldOf, stringAt, textsAt } from "@azimuth/operator/json-fields.ts";
+import type { StopRequest } from "@azimuth/operator/stops/perform-stop.ts";
+import { CommandError } from "../command-error.ts";
+import type { CommandContext } from "../context.ts";
+import type { Where } from "../where.ts";
+import { connect, errorOf, type ClusterClient, type ProcessCommand, type Response } from "./cluster-client.ts";
+import { injectionOutcome } from "./fault-commands.ts";
+import { actionOutcome, requireKnown } from "./process-commands.ts";
+
+/** The flags of every planned operation. */
+export interface Safety {
+  readonly force: boolean;
+  readonly dryRun: boolean;
+}
+
+export interface PlannedStop extends Safety {
+  readonly kind: "planned-stop";
+  readonly action: StopRequest["action"];
+  readonly targets: readonly string[];
+  readonly forMs: number | undefined;
+  /** How long to wait for each permission, and for each restarted node to catch up. */
+  readonly waitMs: number;
+  readonly where: Where;
+}
+
+const attemptMs = 500;
+/** The limit of a console. */
+const catchUpMsMax = 600_000;
+
+export async function runPlannedStop(context: CommandContext, command: PlannedStop): Promise<void> {
+  const { action, targets, forMs, force, dryRun, waitMs, where } = command;
+  const cluster = connect(context, where);
+  const asAction: ProcessCommand = { kind: "act", action, targets, from: undefined, where };
+  const holder = randomUUID();
+  for (const [position, target] of targets.entries()) {
+    const beside = action === "stop" ? targets.slice(position + 1) : [];
+    const catchUpMs = force ? 0 : Math.min(waitMs, catchUpMsMax);
+    const request = { action, target, beside, holder, forMs, force, dryRun, waitMs, catchUpMs };
+    const response = await stopWhenSafe(context, cluster, request);
+    if (dryRun) {
+      await requireKnown(cluster, stringAt(response.body, "target") ?? target);
+      context.print(`It is safe to ${action} ${target} now. Nothing was changed.\n`);
+      continue;
+    }
+    const { text, isFailure } =
+      forMs === undefined
+        ? { ...(await actionOutcome(cluster, asAction, target, response)), isFailure: false }
+        : injectionOutcome(response, { kind: "stop", target, forMs }, context.now());
+    if (isFailure) throw new CommandError(text);
+    context.print(`${[text, ...textsAt(response.body, "behind", "")].join("\n")}\n`);
+  }
+}
+
+/** Returns the response of the action. Throws if it is still unsafe after `request.waitMs`. */
+export async function stopWhenSafe(
+  { print, now }: Pick<CommandContext, "print" | "now">,
+  cluster: Pick<ClusterClient, "plannedStop">,
+  request: StopRequest,
+): Promise<Response> {
+  const { action, target, beside = [], dryRun = false, waitMs = 0 } = request;
+  const what = `${action} ${[target, ...beside].join(", ")}`;
+  const deadline = now() + (dryRun ? 0 : waitMs);
+  for (let lastReason = ""; ;) {
+    const response = await cluster.plannedStop({ ...request, waitMs: Math.min(waitMs, attemptMs) });
+    if (fieldOf(response.body, "isUnsafe") !== true) {
+      if (dryRun && response.status !== 200) throw new CommandError(errorOf(response));
+      return response;
+    }
+    for (const name of textsAt(response.body, "started", "")) print(`${name} running\n`);
+    const reason = errorOf(response);
+    if (now() >= deadline) throw new CommandError(`It is not safe to ${what} now. ${reason} ${overrideAdvice}`);
+    if (reason !== lastReason) print(`Waiting to ${what}. ${reason}\n`);
+    lastReason = reason;
+  }
+}
+
+export const overrideAdvice = "--force overrides this check.";

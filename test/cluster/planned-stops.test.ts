@@ -1,0 +1,77 @@
+// Planned stops on real processes, by the commands that people type, while a client with the SDK's default retries
+// writes. services/storage-node/test/planned-stop.test.ts has the other cases, on virtual time.
+import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
+import { join } from "node:path";
+import { after, before, test } from "node:test";
+import { PutItemCommand, type DynamoDBClient } from "@aws-sdk/client-dynamodb";
+import { eventually } from "../wait.ts";
+import { createClient, createTable } from "./load.ts";
+import { startTestCluster, type TestCluster } from "./test-cluster.ts";
+
+const bin = join(import.meta.dirname, "..", "..", "packages", "cli", "bin", "azimuth.js");
+const TableName = "written";
+let cluster: TestCluster;
+let db: DynamoDBClient;
+
+before(async () => {
+  cluster = await startTestCluster();
+  db = createClient(cluster.endpoint);
+  await createTable(db, TableName);
+});
+
+after(async () => {
+  db.destroy();
+  await cluster.stop();
+});
+
+function azimuth(words: string): Promise<{ readonly code: unknown; readonly text: string }> {
+  return new Promise((resolve) => {
+    execFile(process.execPath, [bin, ...words.split(" "), "--data", cluster.directory], (error, out, errors) =>
+      resolve({ code: error?.code ?? 0, text: out + errors }),
+    );
+  });
+}
+
+async function expect(words: string, code: number, text: RegExp): Promise<void> {
+  const result = await azimuth(words);
+  assert.match(result.text, text);
+  assert.equal(result.code, code);
+}
+
+/** Asserts that every write succeeds while `operation` runs. */
+async function withoutFailure(operation: () => Promise<void>): Promise<void> {
+  const put = (id: number) => db.send(new PutItemCommand({ TableName, Item: { id: { S: String(id) } } }));
+  const writes: Promise<unknown>[] = [];
+  const timer = setInterval(() => writes.push(put(writes.length).then(() => [], String)), 100);
+  await operation().finally(() => clearInterval(timer));
+  assert.deepEqual((await Promise.all(writes)).flat(), []);
+}
+
+test("with a zone down, a stop waits, says why, and is refused", async () => {
+  await cluster.act("kill", "az-2");
+  const reason = /node-2 does not respond, and it is needed for the quorum of the control plane and partition/;
+  await eventually(() => expect("restart az-3 --dry-run", 1, reason));
+  await withoutFailure(async () => {
+    await expect("stop node-1 --for 15s --wait 1s", 1, /It is not safe to stop node-1 now.*quorum.*--force/);
+    const waiting = azimuth("restart node-1 --wait 2min");
+    await eventually(() => expect("status", 0, /The restart of node-1 is waiting\. node-2 does not respond/));
+    await expect("restart az-2", 0, /^node-2 running\n$/);
+    const { code, text } = await waiting;
+    assert.match(text, /^Waiting to restart node-1\. node-2 does not respond[^]*\nnode-1 running\n$/);
+    assert.equal(code, 0);
+  });
+});
+
+test("of two operators only one stops a node, unless the other forces it", async () => {
+  const names = ["node-2", "node-3"];
+  await eventually(() => expect("stop node-2 --dry-run", 0, /^It is safe to stop node-2 now/));
+  await expect("stop node-9 --dry-run", 1, /There is no node or zone node-9/);
+  await withoutFailure(async () => {
+    const results = await Promise.all(names.map((name) => azimuth(`stop ${name} --wait 5s`)));
+    assert.deepEqual(new Set(results.map(({ code }) => code)), new Set([0, 1]));
+  });
+  await expect("stop node-1 --force", 0, /^node-1 stopped\n$/);
+  await expect("add-node --zone az-1 --dry-run", 1, /The control plane has no quorum/);
+  await expect("heal", 0, /node-1 running/);
+});

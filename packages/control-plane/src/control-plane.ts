@@ -236,8 +236,9 @@ class GroupZero implements ControlPlane {
   }
 
   handle(command: ControlRequest, done: (response: ControlResponse) => void, identity?: CommandIdentity): void {
-    if (command.operation !== "AskToStop" || !this.#leading) return this.#accept(command, done, identity);
-    this.#stops.ask(command, (asked, decided) => this.#accept(asked, decided), done);
+    const concernsStop = command.operation === "AskToStop" || command.operation === "ReleaseStop";
+    if (!concernsStop || !this.#leading) return this.#accept(command, done, identity);
+    this.#stops.handle(command, (asked, decided) => this.#accept(asked, decided), done);
   }
 
   #accept(command: ControlRequest, done: (response: ControlResponse) => void, identity?: CommandIdentity): void {
@@ -516,6 +517,6 @@ class GroupZero implements ControlPlane {
     if (this.#machine.state.meta === undefined) return this.#bootstrapIfNew();
     this.#autoadmin.run(this.#machine.state);
     if (this.#machine.state.meta.stops === undefined) return;
-    for (const release of this.#stops.plan()) this.handle(release, () => {});
+    for (const release of this.#stops.plan()) this.#accept(release, () => {});
   }
 }

@@ -1,6 +1,7 @@
 // What the control plane's leader does for permissions to stop, besides deciding them (decide-stop.ts):
 //
-// - It holds a question until every node has reported again, because a node that has just crashed still looks healthy.
+// - It holds an operator's command until every node has reported again, because a node that has just crashed, or a
+//   router that has just stopped, still looks healthy.
 // - It releases a node's permission when the node has returned and caught up, and any permission when it has expired.
 //   A new leader starts each permission's time again, so no clock of one node is compared with another's.
 // - It remembers who waits for a permission, for the status.
@@ -40,10 +41,10 @@ export class StopKeeper {
     this.#waitingByHolder.clear();
   }
 
-  /** Passes a question to `decide` when the reports are newer than it, and its response to `done`. */
-  ask(
-    command: AskToStopCommand,
-    decide: (command: AskToStopCommand, done: (response: ControlResponse) => void) => void,
+  /** Passes a command to `decide` when the reports are newer than it, and its response to `done`. */
+  handle(
+    command: AskToStopCommand | ReleaseStopCommand,
+    decide: (command: AskToStopCommand | ReleaseStopCommand, done: (response: ControlResponse) => void) => void,
     done: (response: ControlResponse) => void,
   ): void {
     const askedAt = this.#clock.now();
@@ -51,6 +52,7 @@ export class StopKeeper {
       if (this.#clock.now() - askedAt < reportsMsMax && !this.#hasReportsSince(askedAt)) {
         return void this.#clock.after(pollMs, poll);
       }
+      if (command.operation === "ReleaseStop") return decide(command, done);
       decide({ ...command, askedAt }, (response) => {
         if (response.status === "ok") this.#noteAnswer(command, response.outcome.refused?.message);
         done(response);

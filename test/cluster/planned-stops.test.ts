@@ -1,15 +1,15 @@
 // Planned stops on real processes, by the commands that people type, while a client with the SDK's default retries
 // writes. services/storage-node/test/planned-stop.test.ts has the other cases, on virtual time.
 import assert from "node:assert/strict";
-import { execFile } from "node:child_process";
-import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { PutItemCommand, type DynamoDBClient } from "@aws-sdk/client-dynamodb";
+import { runCommandLine } from "@azimuth/cli/command-line.ts";
+import { findInvocation } from "@azimuth/cli/invocation.ts";
+import { isCheckout, root } from "@azimuth/local-cluster/installation.ts";
 import { eventually } from "../wait.ts";
 import { createClient, createTable } from "./load.ts";
 import { startTestCluster, type TestCluster } from "./test-cluster.ts";
 
-const bin = join(import.meta.dirname, "..", "..", "packages", "cli", "bin", "azimuth.js");
 const TableName = "written";
 let cluster: TestCluster;
 let db: DynamoDBClient;
@@ -25,12 +25,15 @@ after(async () => {
   await cluster.stop();
 });
 
-function azimuth(words: string): Promise<{ readonly code: unknown; readonly text: string }> {
-  return new Promise((resolve) => {
-    execFile(process.execPath, [bin, ...words.split(" "), "--data", cluster.directory], (error, out, errors) =>
-      resolve({ code: error?.code ?? 0, text: out + errors }),
-    );
-  });
+/** Runs a command in this process, because the test polls with it. */
+async function azimuth(words: string): Promise<{ readonly code: number; readonly text: string }> {
+  let text = "";
+  const print = (printed: string): void => void (text += printed);
+  const invocation = findInvocation({ root, isCheckout, workingDirectory: cluster.directory, environment: {} });
+  const terminal = { print, warn: print, ask: undefined, colour: false, columns: undefined };
+  const context = { ...terminal, invocation, environment: {}, now: () => Date.now() };
+  const code = await runCommandLine(context, [...words.split(" "), "--data", cluster.directory]);
+  return { code, text };
 }
 
 async function expect(words: string, code: number, text: RegExp): Promise<void> {

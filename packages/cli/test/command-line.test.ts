@@ -17,9 +17,9 @@ test("each command is read with its targets", () => {
     const planned = { kind: "planned-stop", action, targets: act.targets, force: false, dryRun: false };
     assert.partialDeepStrictEqual(parse(`${action} az-1 node-2`), planned);
     assert.partialDeepStrictEqual(parse(`${action} az-1 --force --wait 2min`), { force: true, waitMs: 120_000 });
-    assert.throws(() => parse(`${action} az-1 --force --dry-run`), /--dry-run or --force, not both/);
+    assert.match(JSON.stringify(parse(`${action} az-1 --force --dry-run`)), /--dry-run or --force, not both/);
   }
-  assert.throws(() => parse("stop --dry-run"), /--dry-run needs a target/);
+  assert.match(JSON.stringify(parse("stop --dry-run")), /--dry-run needs a target/);
   assert.deepEqual(parse("cut az-1 node-2 --from az-3"), { ...act, action: "cut", from: "az-3" });
   assert.deepEqual(parse("status --json"), { kind: "status", json: true, all: false, where: nowhere });
   assert.deepEqual(parse("capacity"), { kind: "capacity", json: false, where: nowhere });

@@ -56,7 +56,7 @@ import { planCapacity, type Traffic } from "./scaling/plan-capacity.ts";
 import { waitTimeoutOf, WaitQueue, type WaitingCommand } from "./wait-queue.ts";
 import type { MapDelta, MapSource } from "@azimuth/cluster/map/watch.ts";
 import type { EventJournal } from "@azimuth/cluster/events/event-journal.ts";
-import type { WaitingOperation } from "@azimuth/cluster/control/stop-commands.ts";
+import type { WaitingOperation } from "@azimuth/model/maintenance/stop-commands.ts";
 import { StopKeeper } from "./stops/stop-keeper.ts";
 import { withEvents } from "./decide/events.ts";
 

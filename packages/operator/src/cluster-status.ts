@@ -1,7 +1,7 @@
 // The status of a cluster as operators see it: the JSON of the console's GET /api/status and of `azimuth status
 // --json`. collect-status.ts builds it from the reports of the processes and their host agents (each machine's
 // supervisor).
-import type { WaitingOperation } from "@azimuth/cluster/control/stop-commands.ts";
+import type { WaitingOperation } from "@azimuth/model/maintenance/stop-commands.ts";
 import type { Healing, ReplicaStatus } from "@azimuth/replication/host-api.ts";
 import type { DamagedReplica, GroupName } from "./scrub/scrub-report.ts";
 import type { ReplicationBacklog } from "./replication-report.ts";

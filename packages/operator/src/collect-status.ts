@@ -26,7 +26,7 @@ import { grayFailureProblems, grayFailuresIn, slowZoneProblems } from "./status/
 import { missingCopyProblems, missingMemberProblems } from "./status/healing.ts";
 import { impairedReplicas } from "./status/impaired-replicas.ts";
 import { unreportedPartitions } from "./status/unreported-partitions.ts";
-import { waitingOperationsIn, waitingText } from "./status/waiting-operations.ts";
+import { waitingText } from "./status/waiting-operations.ts";
 import { fieldOf, listAt, numberAt, stringAt, textsAt } from "./json-fields.ts";
 import type { Member } from "./members.ts";
 import { assessDamage } from "./scrub/assess-damage.ts";
@@ -87,7 +87,8 @@ export async function collectStatus(
     const { shown, deletedTables } = withoutDeletedTables({ ...whole, partitions }, nodes);
     const details: RegionDetails = sources.listsDeletedTables === true ? { ...whole, partitions } : shown;
     const controlLeader = whole.partitions.find(({ group }) => group === 0)?.leader;
-    const waiting = waitingOperationsIn(nodes.find(({ member }) => member.name === controlLeader)?.body);
+    const ofLeader = nodes.find(({ member }) => member.name === controlLeader)?.body;
+    const waiting = listAt(ofLeader, "waiting") as NonNullable<ClusterStatus["waiting"]>;
     return { details, whole, routers, waiting, brokenLinks, deletedTables, ...integrity };
   };
   const assessed = await Promise.all((sources.regions ?? [undefined]).map((region) => regionOf(region?.name)));

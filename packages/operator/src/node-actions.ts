@@ -52,7 +52,7 @@ export function listCopies(fetchJson: FetchJson, sources: NodeSources): Promise<
   return readFromAny(fetchJson, sources, "/nodes");
 }
 
-/** Returns 200 with `{ reasons }` for which a drain or a removal would wait now, or the error with which it would be refused. */
+/** Returns 200 with `{ reasons }` for which a drain would wait now, or the error that the action would get. */
 export async function checkNodeAction(
   fetchJson: FetchJson,
   sources: NodeSources,

@@ -4,7 +4,7 @@ import type { ControlRequest } from "@azimuth/cluster/control/commands.ts";
 import { isControlOperation } from "@azimuth/cluster/control/control-operations.ts";
 import type { Instruction } from "@azimuth/cluster/control/instructions.ts";
 import type { NodeReport } from "@azimuth/cluster/control/node-report.ts";
-import type { AskToStopCommand, ReleaseStopCommand } from "@azimuth/cluster/control/stop-commands.ts";
+import type { AskToStopCommand, ReleaseStopCommand } from "@azimuth/model/maintenance/stop-commands.ts";
 import type { WatchRequest } from "@azimuth/cluster/map/watch.ts";
 import type {
   PointReadCommand,

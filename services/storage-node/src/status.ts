@@ -1,8 +1,8 @@
 // The status that a node shows to people: its replicas, its log and its disk, as GET /status returns it. The console
 // and `azimuth status` read it there; the node's metrics are computed from it.
 import type { Metered } from "@azimuth/capacity/partition-meter.ts";
-import type { PendingOperation } from "@azimuth/cluster/control/blockers.ts";
-import type { WaitingOperation } from "@azimuth/cluster/control/stop-commands.ts";
+import { describeBlockers, type PendingOperation } from "@azimuth/cluster/control/blockers.ts";
+import type { WaitingOperation } from "@azimuth/model/maintenance/stop-commands.ts";
 import { degradationReason } from "@azimuth/cluster/events/describe-event.ts";
 import { controlGroup, type PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
 import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
@@ -83,8 +83,8 @@ export interface NodeStatus {
   readonly delays?: MeasuredDelays | undefined;
   /** The unfinished drains and rebalancing. Only the leader of the control plane has them. */
   readonly pendingOperations?: readonly PendingOperation[] | undefined;
-  /** The stops and restarts that wait for permission, if this node leads the control plane and there are any. */
-  readonly waitingStops?: readonly WaitingOperation[] | undefined;
+  /** The planned operations that wait, if this node leads the control plane and there are any. */
+  readonly waiting?: readonly WaitingOperation[] | undefined;
 }
 
 /** Returns the name of a table, or "table/index" for a global index. */
@@ -174,7 +174,7 @@ export function nodeStatus(parts: {
   readonly relayed?: NodeStatus["relayed"];
   readonly delays?: NodeStatus["delays"];
   readonly pendingOperations?: NodeStatus["pendingOperations"];
-  readonly waitingStops?: NodeStatus["waitingStops"];
+  readonly waitingStops?: readonly WaitingOperation[] | undefined;
 }): NodeStatus {
   const { config, identity, host, follower, replicas, logStore, disk, degradation } = parts;
   const groups = (host?.groups() ?? []).flatMap((group): NodeGroupStatus[] => {
@@ -225,7 +225,21 @@ export function nodeStatus(parts: {
     relayed: parts.relayed,
     delays: parts.delays,
     pendingOperations: parts.pendingOperations,
-    ...(parts.waitingStops?.length ? { waitingStops: parts.waitingStops } : {}),
+    ...waitingOf(parts.pendingOperations, parts.waitingStops),
     retiredNodes: [...follower.nodes()].filter(({ retired }) => retired === true).length,
   };
+}
+
+function waitingOf(
+  pending: readonly PendingOperation[] = [],
+  stops: readonly WaitingOperation[] = [],
+): Pick<NodeStatus, "waiting"> {
+  const moves = pending
+    .filter(({ blockers }) => blockers.length > 0)
+    .map(({ operation, node, blockers }) => ({
+      operation,
+      target: node,
+      reason: describeBlockers(blockers).join(" "),
+    }));
+  return moves.length + stops.length === 0 ? {} : { waiting: [...moves, ...stops] };
 }

@@ -45,7 +45,7 @@ test("with a zone down, a stop in another zone waits, says why, and proceeds whe
     assertRefused(await operate(cluster, "stop node-1", { dryRun: true }), reason);
     const stopping = operate(cluster, "stop node-1", { waitMs: 60_000 });
     await world.sleep(5000);
-    const waiting = () => world.nodes.get(controlLeaderOf(cluster)!)!.life!.node.status().waitingStops;
+    const waiting = () => world.nodes.get(controlLeaderOf(cluster)!)!.life!.node.status().waiting;
     assert.partialDeepStrictEqual(waiting(), [{ operation: "stop", target: "node-1" }]);
     assert.match(waiting()![0]!.reason, reason);
     for (const name of ["node-2", "node-5"]) world.startNode(name);

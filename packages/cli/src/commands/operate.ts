@@ -90,7 +90,7 @@ export const removeNode = defineCommand({
   name: "remove-node",
   summary: "Remove a drained node from the cluster",
   details:
-    "On a local cluster it also stops the node's process and deletes its data. A node that holds replicas is never removed.",
+    "On a local cluster it also stops the node's process and deletes its data. It is refused while it holds replicas.",
   arguments: [nodeArgument],
   flags: { ...safetyFlags, ...whereFlags },
   examples: [["azimuth remove-node node-2", "Remove a node after `azimuth drain node-2`"]],

@@ -18,7 +18,7 @@ import { overrideAdvice, type Safety } from "../cluster/planned-stop.ts";
 import { CommandError } from "../command-error.ts";
 import { StartLogs } from "@azimuth/local-cluster/start-failure.ts";
 import { withNode } from "@azimuth/local-cluster/change-plan.ts";
-import { replicasText, watchReplicas, type ProgressDeps } from "./drain-node.ts";
+import { interruptNote, replicasText, watchReplicas, type ProgressDeps } from "./drain-node.ts";
 import { nextNodeName } from "@azimuth/model/topology.ts";
 import type { NodeReplicas } from "./replica-counts.ts";
 
@@ -44,7 +44,7 @@ export async function addNode(
     return dryRun ? undefined : startNode(deps, cluster, zone);
   });
   if (name === undefined) return print(`It is safe to add a node to ${zone} now. Nothing was changed.\n`);
-  print(`${name} is running in ${zone}, and gets replicas when that is safe. Ctrl-C ends only this report.\n`);
+  print(`${name} is running in ${zone}, and gets replicas when that is safe. ${interruptNote}\n`);
   let replicas = 0;
   let down: readonly string[] = [];
   const end = await watchReplicas(

@@ -20,6 +20,8 @@ export interface ProgressDeps {
   readonly status: () => Promise<Pick<ClusterStatus, "partitions" | "waiting">>;
 }
 
+export const interruptNote = "Ctrl-C ends only this report.";
+
 const pollMs = 500;
 /** The interval between reports of a copy, which takes minutes for a large partition. */
 const copiesMs = 10_000;
@@ -55,9 +57,7 @@ export async function drainNode(
   }
   const began = now();
   if (node.replicas > 0) {
-    print(
-      `${name} is being drained${force ? "" : ": each replica moves when that is safe"}. Ctrl-C ends only this report.\n`,
-    );
+    print(`${name} is being drained${force ? "" : ": each replica moves when that is safe"}. ${interruptNote}\n`);
     const describe = drainProgress(deps, name);
     const undo = `\`${line(`drain --undo ${name}`)}\` cancels the drain`;
     while ((await watchReplicas(deps, manager, describe, name)) === "stalled") {

@@ -4,7 +4,7 @@
 //
 // The body of a request with the method "control" is a ControlRequest, and that of its response a ControlOutcome.
 import type { Blocker } from "./blockers.ts";
-import type { AskToStopCommand, ReleaseStopCommand } from "./stop-commands.ts";
+import type { AskToStopCommand, ReleaseStopCommand } from "@azimuth/model/maintenance/stop-commands.ts";
 import type { LeaseRequest, Grants } from "@azimuth/capacity/lease.ts";
 import type { FastClock } from "@azimuth/model/archives/archive-time.ts";
 import type { GlobalTableEventCommand, JoinGlobalTableCommand } from "@azimuth/model/replicas/replica-commands.ts";

@@ -17,7 +17,6 @@ import {
   decideRegisterNode,
   decideSetNodeState,
 } from "./node.ts";
-import { decideCheckDrain, decideNodeAction } from "./node-action.ts";
 import {
   decideCreateTable,
   decideDeleteTable,
@@ -35,7 +34,7 @@ import { decideDropDeletedTables } from "./streams/drop-deleted-tables.ts";
 import { decideKinesisDestination } from "./streams/kinesis-destination.ts";
 import { decideScale, decideSetScaling } from "./scaling.ts";
 import { decideRecordSplit, decideStartSplit } from "./split.ts";
-import { decideAskToStop, decideReleaseStop } from "../stops/decide-stop.ts";
+import { decideMaintenance, isMaintenanceCommand } from "../stops/maintenance-commands.ts";
 import type { ControlDecision, DecisionContext } from "./decision.ts";
 
 export function decide(state: ControlState, command: ControlCommand, given: DecisionContext): ControlDecision {
@@ -50,6 +49,7 @@ function decideByOperation(state: ControlState, command: ControlCommand, context
   if (isAccessCommand(command)) return decideAccess(state, command, context);
   if (isGlobalTableCommand(command)) return decideGlobalTableCommand(state, command, context);
   if (isBackupCommand(command)) return decideBackupCommand(state, command, context);
+  if (isMaintenanceCommand(command)) return decideMaintenance(state, command, context);
   switch (command.operation) {
     case "Bootstrap":
       return decideBootstrap(state, command, context);
@@ -92,19 +92,6 @@ function decideByOperation(state: ControlState, command: ControlCommand, context
       return adoptRootKey(state, command, context, decideRegisterNode(state, command));
     case "SetNodeState":
       return decideSetNodeState(state, command);
-    case "NodeWish":
-      return decideNodeAction(state, command, context);
-    case "CheckDrain":
-      return decideCheckDrain(state, command, context);
-    case "CheckRemoval":
-      return {
-        ...decideNodeAction(state, { operation: "NodeWish", name: command.name, wish: "remove" }, context),
-        effects: [],
-      };
-    case "AskToStop":
-      return decideAskToStop(state, command, context);
-    case "ReleaseStop":
-      return decideReleaseStop(state, command);
     case "ForgetNode":
       return decideForgetNode(state, command);
     case "StartReplacement":

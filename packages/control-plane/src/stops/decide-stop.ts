@@ -2,7 +2,7 @@
 // counts as down in every later decision, so two operators are never both told yes, even by different leaders.
 // Whether the partitions can spare the nodes is the answer of `checkStep`. stop-keeper.ts ends permissions.
 import { describeBlockers } from "@azimuth/cluster/control/blockers.ts";
-import type { AskToStopCommand, ReleaseStopCommand } from "@azimuth/cluster/control/stop-commands.ts";
+import type { AskToStopCommand, ReleaseStopCommand } from "@azimuth/model/maintenance/stop-commands.ts";
 import type { NodeRecord } from "@azimuth/cluster/map/cluster-map.ts";
 import { listText } from "@azimuth/foundation/text/words.ts";
 import type { ClusterView } from "../autoadmin/observations.ts";

@@ -6,7 +6,11 @@
 //   A new leader starts each permission's time again, so no clock of one node is compared with another's.
 // - It remembers who waits for a permission, for the status.
 import type { ControlResponse } from "@azimuth/cluster/control/commands.ts";
-import type { AskToStopCommand, ReleaseStopCommand, WaitingOperation } from "@azimuth/cluster/control/stop-commands.ts";
+import type {
+  AskToStopCommand,
+  ReleaseStopCommand,
+  WaitingOperation,
+} from "@azimuth/model/maintenance/stop-commands.ts";
 import { replicaOn } from "@azimuth/cluster/map/replica-fate.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { ClusterView } from "../autoadmin/observations.ts";

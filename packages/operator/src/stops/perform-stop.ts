@@ -1,7 +1,7 @@
 // Performs a planned stop or restart of a node, a router or a zone: asks the control plane for permission until it is
 // granted, acts, and waits for restarted processes to catch up. A process that is down or paused serves nobody, and
 // needs no permission. The cluster is reached only through `StoppableCluster`, so the simulator runs this same code.
-import type { AskToStopCommand, ReleaseStopCommand } from "@azimuth/cluster/control/stop-commands.ts";
+import type { AskToStopCommand, ReleaseStopCommand } from "@azimuth/model/maintenance/stop-commands.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { ActedReport } from "../agent-commands.ts";
 import type { StopPermission } from "../hosting/readiness.ts";
@@ -83,7 +83,7 @@ export async function performStop(cluster: StoppableCluster, request: StopReques
     const permission = force ? granted : await askFor(cluster, request, serving);
     if (permission.mayStop) {
       if (dryRun) return { status: 200, body: { target: place, processes: [], problems: [], behind: [] } };
-      return carryOut(cluster, request, { place, processes: serving });
+      return execute(cluster, request, { place, processes: serving });
     }
     // A start harms nothing, and may restore the quorum that the rest of the restart waits for.
     if (action === "restart" && !dryRun && !hasStarted && processes.some(({ state }) => state === "down")) {
@@ -122,7 +122,7 @@ async function askFor(
   });
 }
 
-async function carryOut(
+async function execute(
   cluster: StoppableCluster,
   { action, holder, forMs, force = false, catchUpMs = 0 }: StopRequest,
   { place, processes }: ResolvedTarget,

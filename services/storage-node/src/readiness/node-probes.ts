@@ -1,6 +1,6 @@
 // Connects a node's readiness and its permission to stop, and serves both to its peers.
 import type { NodeReport } from "@azimuth/cluster/control/node-report.ts";
-import type { AskToStopCommand, ReleaseStopCommand } from "@azimuth/cluster/control/stop-commands.ts";
+import type { AskToStopCommand, ReleaseStopCommand } from "@azimuth/model/maintenance/stop-commands.ts";
 import type { Readiness, StopPermission } from "@azimuth/operator/hosting/readiness.ts";
 import { ownState, type PeerStateRequest, type PeerStateResponse } from "./peer-state.ts";
 import { NodeReadiness, type ReadinessDeps } from "./readiness.ts";

@@ -2,7 +2,7 @@
 // /prepare-stop). The control plane's leader decides (packages/control-plane/src/stops), and without its answer the
 // answer is no.
 import type { ControlClient } from "@azimuth/cluster/control/control-client.ts";
-import type { AskToStopCommand, ReleaseStopCommand } from "@azimuth/cluster/control/stop-commands.ts";
+import type { AskToStopCommand, ReleaseStopCommand } from "@azimuth/model/maintenance/stop-commands.ts";
 import { grantMs } from "@azimuth/control-plane/stops/stop-keeper.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { StopPermission } from "@azimuth/operator/hosting/readiness.ts";

@@ -24,7 +24,7 @@ export interface ReleaseStopCommand {
 
 /** A planned operation whose next step is not safe now. */
 export interface WaitingOperation {
-  readonly operation: "stop" | "restart" | "drain" | "rebalance";
+  readonly operation: "stop" | "restart" | "drain" | "rebalance" | "shift";
   /** A process or a zone. */
   readonly target: string;
   /** One or more sentences: what the step would harm, and what would make it safe. */

@@ -19,7 +19,8 @@ export function faultsPage(): string {
   return page("Fault reference", "packages/faults/src/catalog.ts", [
     "The [command line](commands.md#fault), the console, [drills](drill-files.md#steps) and `startCluster` can " +
       "[inject](../guides/faults.md) these faults. On the command line, the parameters are flags: " +
-      "`azimuth delay az-1 --ms 50 --jitter-ms 10`.",
+      "`azimuth delay az-1 --ms 50 --jitter-ms 10`. `stop` and `restart` need the word `fault` before them, or they " +
+      "[wait until they are safe](../guides/running.md#stop-or-restart-a-node).",
     "A target is a process (`node-2`, `router-1`), a zone (`az-2`), a region or `leader of TABLE`. Every " +
       "fault but `restart` and `corrupt` takes a duration: `--for 30s` on the command line, `for` in a drill, " +
       "`forMs` in JSON and in the library. The *impact* of a fault is what applications see.",

@@ -4,6 +4,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { describeBlockers, type Blocker } from "@azimuth/cluster/control/blockers.ts";
 import { nodeActionCommand, type ControlCommand, type ControlOutcome } from "@azimuth/cluster/control/commands.ts";
+import { within } from "@azimuth/simulation/checks/within.ts";
+import { createTable, type WorkloadContext } from "@azimuth/workloads/workload.ts";
 import { startFaultyCluster } from "./faulty-cluster.ts";
 
 async function startCluster(seed: string) {
@@ -86,6 +88,14 @@ test("a drain waits for a target whose disk is full, and goes on once that has s
   assert.deepEqual([cluster.heldBy("node-4"), cluster.waitsFor("drain")], [0, ["node-4 full-disk"]]);
   assert.deepEqual(await cluster.failures(25_000), []);
   assert.deepEqual([cluster.heldBy("node-1"), cluster.pending()], [0, []]);
+});
+
+test("a table that is created during such a drain avoids the full disk", async () => {
+  const cluster = await withSpare("new table", { kind: "full-disk" });
+  await cluster.ask(nodeActionCommand("node-1", "drain"));
+  const context = { time: cluster.world, clients: [cluster.client] } as unknown as WorkloadContext;
+  await within(cluster.world, 60_000, createTable(context, "later", false), "there is no table");
+  assert.deepEqual([cluster.heldBy("node-1"), cluster.heldBy("node-4")], [17, 0]);
 });
 
 test("a forced drain does not wait", async () => {

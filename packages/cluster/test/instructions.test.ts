@@ -13,11 +13,12 @@ const change: Instruction = {
 };
 
 /** Executes an instruction on a leader whose status is overridden by `over`. Returns its calls and its result. */
-function execute(instruction: Instruction, over: Partial<GroupStatus> = {}): readonly unknown[] {
+function execute(instruction: Instruction, over: Partial<GroupStatus> = {}, isStale = false): readonly unknown[] {
   const asked: unknown[] = [];
   const status = { replica: 1, role: "leader", config, ...over } as GroupStatus;
   const host = {
     status: (group: number) => (group === 7 ? status : undefined),
+    hasUnreportedChange: () => isStale,
     transferLeadership: (group: number, to: number) => asked.push([group, to]),
     proposeConfigChange: (group: number, { kind, steps }: { kind: string; steps: unknown }) =>
       asked.push([group, kind, steps]),
@@ -31,6 +32,7 @@ test("a change of replicas is proposed while the membership is the one it starts
   assert.deepEqual(execute(change), [[7, "change", [{ kind: "add-voter", replica: 4 }]]]);
   const others = [{ voters: [1, 2] }, { learners: [] }, { votersOutgoing: [1, 2, 5] }];
   for (const other of others) assert.deepEqual(execute(change, { config: { ...config, ...other } }), []);
+  assert.deepEqual(execute(change, {}, true), [], "the status lags behind Raft");
 });
 
 test("leadership is handed to another voter", () => {

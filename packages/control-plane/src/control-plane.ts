@@ -40,6 +40,7 @@ import { earliestTime } from "./autoadmin/cluster-time.ts";
 import { pendingOperations } from "./autoadmin/pending-operations.ts";
 import type { PendingOperation } from "@azimuth/cluster/control/blockers.ts";
 import { ClockJumpWatch } from "./clock-jump-watch.ts";
+import { ReportedSpace } from "./reported-space.ts";
 import { ControlMachine } from "./state/control-machine.ts";
 import { encodeEffects, eventsIn, type ControlEffect } from "./state/control-records.ts";
 import { checkInvariants, type ControlState } from "./state/control-state.ts";
@@ -88,7 +89,7 @@ export interface ControlPlaneConfig extends DecisionOptions {
 export interface ControlPlane extends StateMachine, MapSource {
   /** Handles a command; `done` runs exactly once. With an identity, a repeated command is executed only once. */
   handle(command: ControlRequest, done: (response: ControlResponse) => void, identity?: CommandIdentity): void;
-  /** Records a node's report; only the leader uses it. */
+  /** Records a node's report. A follower keeps only whether the node has space. */
   report(report: NodeReport): void;
   map(): ClusterMap;
   isLeading(): boolean;
@@ -136,6 +137,7 @@ class GroupZero implements ControlPlane {
   readonly #autoadmin: Autoadmin;
   readonly #tokenBuckets = new TokenBuckets();
   readonly #clockJumps: ClockJumpWatch;
+  readonly #space: ReportedSpace;
   readonly #stops: StopKeeper;
   readonly #timer: Timer;
   readonly #scaleTimer: Timer;
@@ -157,6 +159,7 @@ class GroupZero implements ControlPlane {
     this.#config = config;
     this.#machine = new ControlMachine(deps.engine);
     this.#clockJumps = new ClockJumpWatch(deps.clock);
+    this.#space = new ReportedSpace(config.autoadmin.nodeLiveWithinMs);
     const awake = new AwakeTime(deps.clock, 1.5 * config.autoadmin.planPeriodMs);
     this.#autoadmin = createAutoadmin(
       {
@@ -291,6 +294,7 @@ class GroupZero implements ControlPlane {
   }
 
   report(report: NodeReport): void {
+    this.#space.note(report, this.#deps.clock.now());
     if (!this.#leading || this.#closed) return;
     if (this.#autoadmin.report(report)) this.#schedulePlan();
   }
@@ -413,6 +417,7 @@ class GroupZero implements ControlPlane {
       random,
       options: this.#config,
       viewOf: (decided) => this.#autoadmin.view(decided),
+      spaceOf: (node) => this.#space.of(node, this.#deps.clock.now()),
       sizesOf: (table) => this.#autoadmin.tableSizes(state, table),
       restorableTo: (table) => this.#autoadmin.restorableTo(state, table),
       archivedThrough: (table) => this.#autoadmin.archivedThrough(state, table),

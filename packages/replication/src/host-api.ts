@@ -138,6 +138,8 @@ export interface ReplicationHost {
   readIndex(group: number, done: (result: ReadResult) => void, span?: Span): void;
   /** Transfers leadership once `to` has responded to a heartbeat. A target that stays silent blocks no write. */
   transferLeadership(group: number, to: ReplicaId): void;
+  /** Returns whether Raft already has other members than the status, which shows a change only once it is durable. */
+  hasUnreportedChange?(group: number): boolean;
   status(group: number): GroupStatus | undefined;
   groups(): readonly number[];
 }

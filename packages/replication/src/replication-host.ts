@@ -12,6 +12,7 @@
 //   healing/             which entries are kept for those replicas, and how fast they are sent
 //   group-lifecycle.ts   creation, restart, destruction
 // This file wires them and holds the timer and the interface for callers.
+import { sameMembers } from "@azimuth/raft/membership/configuration.ts";
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
@@ -293,6 +294,13 @@ class Host implements NodeReplicationHost {
     group.reads.ask((span && this.#context.tracer?.confirming(group, span, done)) ?? done);
     group.idleTicks = 0;
     this.#wake(group);
+  }
+
+  hasUnreportedChange(id: number): boolean {
+    const group = this.#open(id);
+    if (group === undefined) return false;
+    const [current, settled] = [group.raft.config, group.settledConfig];
+    return !sameMembers(current.voters, settled.voters) || !sameMembers(current.learners, settled.learners);
   }
 
   transferLeadership(id: number, to: ReplicaId): void {

@@ -159,6 +159,12 @@ export function nodeReportIn(body: Uint8Array): NodeReport {
     groups: "list",
   });
   if (report.turnover !== undefined) expectShape(report.turnover, { since: "number", removed: "list" });
+  if (report.links !== undefined) {
+    expectShape(report.links, { heard: "list" });
+    const { slow = [], relayed = [] } = report.links;
+    expectShape({ slow, relayed }, { slow: "list", relayed: "list" });
+    for (const link of relayed) expectShape(link, { peer: "number", via: "number" });
+  }
   for (const group of report.groups) {
     expectShape(group, {
       group: "number",

@@ -51,7 +51,8 @@ export function executeInstruction(
     return true;
   }
   const { config } = status;
-  if (config.votersOutgoing.length > 0) return false;
+  // The removal of a learner would otherwise remove the voter that it has just become.
+  if (config.votersOutgoing.length > 0 || host.hasUnreportedChange?.(instruction.group) === true) return false;
   if (!sameMembers(config.voters, instruction.expect.voters)) return false;
   if (!sameMembers(config.learners, instruction.expect.learners)) return false;
   const change = { kind: "change" as const, steps: instruction.steps, context: utf8("autoadmin") };

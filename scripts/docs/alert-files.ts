@@ -57,11 +57,23 @@ export function runbookPage(): string {
     table(
       ["Mitigation", "Command", "Effect"],
       [
-        ["restart", "`azimuth restart node-2`", "The process, or each one of a zone, starts again with its data."],
-        ["drain", "`azimuth drain node-2`", "The node's replicas move to the other nodes of its zone, if it has any."],
+        [
+          "restart",
+          "`azimuth restart node-2`",
+          "A process that is down or hangs starts again with its data. A running one restarts when that is safe.",
+        ],
+        [
+          "drain",
+          "`azimuth drain node-2`",
+          "The node's replicas move to the other nodes of its zone, each when that is safe. `--undo` cancels it.",
+        ],
         ["shift", "`azimuth shift az-2`", "Leaders, reads and the load balancer's traffic go to the other zones."],
       ],
     ),
+    "With faults in two zones, first restart what is down. A restart or a drain that would fail requests waits, and " +
+      "names what it waits for; a restart then gives up. Repair that cause. `--dry-run` shows the answer beforehand, " +
+      "and `--force` overrides it, at the cost of those requests. Apply one mitigation at a time, so that you can " +
+      "see its effect.",
     ...entries,
     "## ConsoleDown",
     "Only Prometheus has this alert. ProcessDown, LinkDown and PartitionsImpaired need the console's measurements, " +

@@ -145,16 +145,22 @@ function mitigationParts(incident, redraw) {
       { class: "quiet" },
       isGuest()
         ? "A guest cannot change the cluster. Tell its operator what to do."
-        : "An action has helped when no attempt has failed or been slow for ten seconds.",
+        : "Apply one action at a time. Clients have recovered after ten seconds without failed or slow attempts.",
     ),
     isGuest() ? null : choiceForm("mitigate", mitigations, { label: "Action", button: "Apply", redraw, incident }),
     element(
       "ul",
       { id: "incident-actions", "aria-live": "polite" },
-      ...actions.map(({ at, text, ended, error }) =>
-        error === null
-          ? element("li", {}, `${clockText(at)} ${text}: `, ended === null ? "in progress" : "applied")
-          : element("li", { class: "bad" }, `${clockText(at)} ${text} failed: ${error}`),
+      ...actions.map(({ at, text, ended, error, isRefused, waitsFor }) =>
+        error !== null
+          ? element(
+              "li",
+              { class: "bad" },
+              `${clockText(at)} ${text} ${isRefused ? "was refused" : "failed"}: ${error}`,
+            )
+          : waitsFor !== undefined
+            ? element("li", { class: "warn" }, `${clockText(at)} ${text} is waiting: ${waitsFor}`)
+            : element("li", {}, `${clockText(at)} ${text}: `, ended === null ? "in progress" : "applied"),
       ),
     ),
   ];

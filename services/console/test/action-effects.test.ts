@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import { judgeActions } from "../src/incident/effects/action-effects.ts";
+import { DrainWatch } from "../src/incident/effects/drain-watch.ts";
 import { buildDebrief, debriefMarkdown } from "../src/incident/debrief.ts";
 import type { Action, IncidentRecord } from "../src/incident/incident-record.ts";
 import { action, fault, recordOf, slowed } from "./incident-records.ts";
@@ -171,4 +172,24 @@ test("a debrief that version 0.8 stored has no judgments, and still opens", () =
   } = buildDebrief(recordOf({ faults, actions: [drain] }));
   assert.match(debriefMarkdown(stored), /- Diagnosis: not given\n- Time to alert[^]*## Timeline/);
   assert.doesNotMatch(debriefMarkdown(stored), /undefined|## Phases/);
+});
+
+test("a drain counts as waiting until it moves a replica, and as at work until it has moved the last", () => {
+  const [watch, watched] = [new DrainWatch(), { ...drain }];
+  const states = (
+    [
+      [9, "Slow."],
+      [9, undefined],
+      [9, "Down."],
+      [7, undefined],
+      [7, "Full."],
+      [0, undefined],
+    ] as const
+  ).map(([replicas, reason], at) => {
+    assert.deepEqual(watch.openAmong([watched, action("restart", "node-1", 60)]), [watched]);
+    watch.note(watched, { at, replicas, reason });
+    return [watched.waitsFor, watched.resumed, watched.movedUntil].join();
+  });
+  assert.deepEqual(states, ["Slow.,,", "Slow.,,", "Down.,,", ",2,3", "Full.,2,3", ",2,5"]);
+  assert.deepEqual(watch.openAmong([watched]), []);
 });

@@ -472,18 +472,17 @@ test("the clean-up continues after a failure, and names all that remains", async
   );
 });
 
-test("the advice puts the repair of a lost zone first, and claims no effect", () => {
-  const remedyBeside = (other: HiddenFault, ...actions: Action[]) =>
-    buildDebrief(recordOf({ faults: [fault("full-disk", "node-2"), other], actions })).faults[0]?.sentences.at(-1);
-  assert.equal(
-    remedyBeside(fault("hung", "az-1")),
-    'Remedy: the runbook advises "Drain node-2", after the repair of the other zone. ' +
-      'Nobody applied "Drain node-2", so its effect was not measured.',
-  );
-  for (const other of [
-    fault("dead", "node-1"),
-    fault("slow-disk", "az-1"),
-    { ...fault("hung", "az-1"), began: 5_000, ended: 9_000 },
-  ])
-    assert.equal(remedyBeside(other, action("drain", "node-2", 60)), 'Remedy: the runbook advises "Drain node-2".');
+test("the advice claims no effect of an action", () => {
+  const remedyWith = (...actions: Action[]) =>
+    buildDebrief(recordOf({ faults: [fault("full-disk", "node-2")], actions })).faults[0]?.sentences.at(-1);
+  const advice = 'Remedy: the runbook advises "Drain node-2".';
+  assert.equal(remedyWith(), `${advice} Nobody applied "Drain node-2", so its effect was not measured.`);
+  assert.equal(remedyWith(action("drain", "node-2", 60)), advice);
+});
+
+test("without masking, clients who are slow now and then have not recovered until an action helps", () => {
+  const record = recordOf({ faults: [fault("slow-network", "az-1")], isMaskingOff: true });
+  assert.equal(findRecovery(slowed(record, 400, 20, 120, 4)).kind, "not recovered");
+  const shifted = { ...record, actions: [action("shift", "az-1", 60)] };
+  assert.equal(findRecovery(slowed(shifted, 400, 20, 60, 4)).kind, "mitigated");
 });

@@ -83,9 +83,9 @@ export function findEpisodes(record: IncidentRecord): readonly Episode[] {
     const to = from + 1_000;
     if (to > (ended ?? Infinity)) continue;
     const last = episodes.at(-1);
-    // A busy machine has slow seconds of its own, so those prolong an episode only if they follow closely, or if two
-    // zones have faults. That includes the fault of a drained node, because its replicas need time to move.
-    const gapMsMax = isSevere(second) || hasTwoImpairedZones(record, from) ? calmMs : 2_000;
+    // A busy machine has slow seconds of its own, so those prolong an episode only if they follow closely, or if the
+    // faults are not masked. That includes the fault of a drained node, whose replicas need time to move.
+    const gapMsMax = isSevere(second) || cannotMask(record, from) ? calmMs : 2_000;
     if (last !== undefined && from - last.to <= gapMsMax) Object.assign(last, { to, failed: last.failed + failed });
     else episodes.push({ from: Math.max(from, onset), to, failed });
   }
@@ -97,11 +97,8 @@ export function observedUntil({ ended, seconds }: IncidentRecord): number {
   return Math.min(ended ?? Infinity, Math.max(...seconds.map(({ from }) => from + 1_000)));
 }
 
-/** The cluster masks the faults of one zone, but a majority of three replicas includes one of any two zones. */
-export function hasTwoImpairedZones(
-  { faults, places }: Pick<IncidentRecord, "faults" | "places">,
-  at: number,
-): boolean {
+/** The cluster can mask the faults of one zone, but a majority of three replicas includes one of any two zones. */
+export function cannotMask({ faults, places, isMaskingOff }: IncidentRecord, at: number): boolean {
   const active = faults.filter(
     (fault) =>
       !isOfRequests(fault) && fault.cause !== "broken-link" && fault.began <= at && at <= (fault.ended ?? Infinity),
@@ -109,7 +106,7 @@ export function hasTwoImpairedZones(
   const zones = active.flatMap(
     ({ where }) => places.find(({ name, kind }) => name === where[0] && kind !== "router")?.zone ?? [],
   );
-  return new Set(zones).size > 1;
+  return new Set(zones).size > (isMaskingOff ? 0 : 1);
 }
 
 export function isOfRequests({ cause }: HiddenFault): boolean {

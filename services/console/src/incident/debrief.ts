@@ -3,7 +3,7 @@ import { listText } from "@azimuth/foundation/text/words.ts";
 import { figuresOf } from "@azimuth/runs/measures/phases.ts";
 import { pendingMs } from "../signals/alert-rules.ts";
 import { hasEndedFault, judgeActions, type ActionEffect } from "./effects/action-effects.ts";
-import { adviceFor, isBesideLostZone, largerRemedies } from "./effects/advice.ts";
+import { adviceFor, largerRemedies } from "./effects/advice.ts";
 import { causes } from "./causes.ts";
 import {
   calmMs,
@@ -203,13 +203,11 @@ function remedyText(record: IncidentRecord, fault: HiddenFault): string {
     ].join(" ");
   }
   const quoted = (actions: typeof advice) => actions.map((action) => `"${actionText(action)}"`);
-  const isSecond = advice.some(({ name }) => name !== "restart") && isBesideLostZone(record, fault);
-  const order = isSecond ? ", after the repair of the other zone" : "";
   const untried = advice.filter(
     ({ name, place }) => !record.actions.some((each) => each.name === name && each.place === place),
   );
   return (
-    `Remedy: the runbook advises ${quoted(advice).join(" or ")}${order}.` +
+    `Remedy: the runbook advises ${quoted(advice).join(" or ")}.` +
     (untried.length === 0 ? "" : ` Nobody applied ${quoted(untried).join(" or ")}, so its effect was not measured.`)
   );
 }

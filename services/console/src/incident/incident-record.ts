@@ -12,6 +12,8 @@ export interface IncidentRecord {
   readonly description: string;
   readonly seed: number;
   readonly places: readonly Place[];
+  /** Present if it has switched off the masking of gray failures. */
+  isMaskingOff?: true;
   readonly began: number;
   ended: number | null;
   /** The reason for an end that no participant asked for, and anything that could not be done. */
@@ -74,7 +76,7 @@ export interface FiredAlert {
   readonly end: number | null;
 }
 
-/** The attempts that the incident's clients began in one second. */
+/** The attempts that the incident's clients began in one second. Only the records of version 0.8 include retries. */
 export interface ClientSecond {
   readonly from: number;
   attempts: number;

@@ -14,14 +14,17 @@ import { Ending, sleep } from "@azimuth/harness/sleep.ts";
 import type { Claim } from "@azimuth/operator/agents/claim.ts";
 import { listedFaults } from "@azimuth/operator/agents/listed-faults.ts";
 import { withKeptConnections, type FetchJson, type HttpReply } from "@azimuth/operator/http.ts";
-import { fieldOf, listAt } from "@azimuth/operator/json-fields.ts";
+import { listAt, numberAt, stringAt } from "@azimuth/operator/json-fields.ts";
+import { listCopies } from "@azimuth/operator/node-actions.ts";
 import { checkerName } from "@azimuth/operator/request-record.ts";
 import { listFaults, sendFault, type FaultsReply } from "@azimuth/operator/send-fault.ts";
-import { classifyResponse, isRetryable, type Service } from "@azimuth/operator/signed-client.ts";
+import { type Service } from "@azimuth/operator/signed-client.ts";
 import { LoadError } from "@azimuth/runs/loads/load.ts";
 import { ServiceClient } from "@azimuth/runs/loads/service-client.ts";
 import { viewOf } from "../drill-view.ts";
+import { countingAttempts } from "./count-attempts.ts";
 import { recordVerdict } from "./drill-result.ts";
+import { DrainWatch } from "./effects/drain-watch.ts";
 import {
   changeNode,
   errorOf,
@@ -30,7 +33,7 @@ import {
   type IncidentCluster,
   type IncidentDeps,
 } from "./incident-deps.ts";
-import type { Action, ClientSecond, HiddenFault, IncidentRecord } from "./incident-record.ts";
+import type { Action, HiddenFault, IncidentRecord } from "./incident-record.ts";
 import { BatchJob, createTable, incidentTable, raiseTableLimit } from "./incident-table.ts";
 import type { IncidentPlan, PlannedStep } from "./plan-incident.ts";
 
@@ -48,6 +51,7 @@ export class IncidentRun {
   readonly #claim: Claim;
   readonly #admin: ServiceClient;
   readonly #job = new BatchJob();
+  readonly #drains = new DrainWatch();
   readonly #ending = new Ending();
   readonly #idByFault = new Map<HiddenFault, string>();
   readonly #mitigating: Promise<unknown>[] = [];
@@ -96,7 +100,7 @@ export class IncidentRun {
     const timer = clock.every(pollEveryMs, () => {
       if (this.#ending.isOver) return;
       this.#copyAlerts();
-      this.#noteEnds()
+      Promise.all([this.#noteEnds(), this.#noteDrains()])
         .then(save)
         .catch((error: unknown) => log?.unexpected("incident", error));
     });
@@ -145,15 +149,22 @@ export class IncidentRun {
     const sending = send();
     this.#mitigating.push(sending);
     const reply = await sending;
-    // A restart that the control plane has refused has done nothing, and its caller may ask many times.
-    if (fieldOf(reply.body, "isUnsafe") === true && listAt(reply.body, "started").length === 0) {
-      this.record.actions.splice(this.record.actions.indexOf(action), 1);
-      return reply;
-    }
     // A silent agent of another host makes the reply an error too.
     const isApplied = listAt(reply.body, "processes").length + listAt(reply.body, "faults").length > 0;
-    Object.assign(action, { ended: clock.wallNow(), error: isApplied ? null : errorOf(reply) });
+    // A restart that is refused still starts the processes of its target that are down.
+    const hasActed = isApplied || listAt(reply.body, "started").length > 0;
+    Object.assign(action, { ended: clock.wallNow(), error: hasActed ? null : errorOf(reply) });
+    if (!hasActed && reply.status >= 400 && reply.status < 500) this.#noteRefusal(action);
     return isApplied ? { ...reply, status: 200 } : reply;
+  }
+
+  /** Keeps one entry for the refusals of an action in a row, because a caller that waits asks many times. */
+  #noteRefusal(action: Action): void {
+    const { actions } = this.record;
+    const position = actions.indexOf(action);
+    const { name, place, isRefused } = actions[position - 1] ?? {};
+    action.isRefused = true;
+    if (isRefused && name === action.name && place === action.place) actions.splice(position - 1, 1);
   }
 
   async #apply({ name, place }: Pick<Action, "name" | "place">): Promise<HttpReply> {
@@ -233,6 +244,7 @@ export class IncidentRun {
     this.#deps.mask.hide(nameOf(fault));
     const reply = await this.#inject(fault);
     if (listedFaults(reply.body).length === 0) return this.end(`No agent confirmed a fault. ${errorOf(reply) ?? ""}`);
+    this.record.isMaskingOff = true;
     this.record.notes.push("The incident switched off the masking of gray failures.");
   }
 
@@ -299,35 +311,30 @@ export class IncidentRun {
     }
   }
 
+  async #noteDrains(): Promise<void> {
+    const drains = this.#drains.openAmong(this.record.actions);
+    if (drains.length === 0) return;
+    const { clock, fetchJson, status } = this.#deps;
+    const sources = { ...this.#cluster, healthTimeoutMs: this.#cluster.timeoutMs };
+    const [{ waiting = [] }, { body }] = await Promise.all([status(), listCopies(fetchJson, sources)]);
+    if (this.#ending.isOver) return;
+    for (const drain of drains) {
+      const node = listAt(body, "nodes").find((each) => stringAt(each, "name") === drain.place);
+      const replicas = numberAt(node, "copies");
+      const { reason } = waiting.find(({ operation, target }) => operation === "drain" && target === drain.place) ?? {};
+      if (replicas !== null) this.#drains.note(drain, { at: clock.wallNow(), replicas, reason });
+    }
+  }
+
   #copyAlerts(): void {
     this.record.alerts = this.#deps.signals.history
       .filter(({ start }) => start >= this.record.began)
       .map(({ name, place, start, end }) => ({ name, place, start, end }));
   }
 
-  /** Counts attempts at the clients, because the routers' records lack those that reach no router. */
-  readonly #measuringFetch: FetchJson = async (url, options) => {
-    const { clock, fetchJson } = this.#deps;
-    if (options.isPublic !== true || this.#ending.isOver) return fetchJson(url, options);
-    const from = Math.floor(clock.wallNow() / 1_000) * 1_000;
-    const began = clock.now();
-    const result = await fetchJson(url, options);
-    const response = classifyResponse(result);
-    const { seconds } = this.record;
-    const second: ClientSecond = seconds.findLast((each) => each.from === from) ?? {
-      from,
-      attempts: 0,
-      failed: 0,
-      totalMs: 0,
-    };
-    if (second.attempts++ === 0) seconds.push(second);
-    const ms = Math.round(clock.now() - began);
-    second.totalMs += ms;
-    if (response.kind === "unreachable" || (response.kind === "error" && isRetryable(response))) {
-      second.failed++;
-      second.failedMs = (second.failedMs ?? 0) + ms;
-    }
-    return result;
+  readonly #measuringFetch: FetchJson = (url, options) => {
+    const isCounted = options.isPublic === true && !this.#ending.isOver;
+    return (isCounted ? countingAttempts(this.#deps, this.record.seconds) : this.#deps.fetchJson)(url, options);
   };
 }
 

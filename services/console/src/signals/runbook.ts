@@ -105,7 +105,7 @@ export const runbook: Readonly<Record<AlertName, RunbookEntry>> = {
       {
         sign: "All processes of a zone are silent.",
         cause: "The zone has lost power, or its processes hang.",
-        action: "Restart the zone. Until then, stop nothing in another zone.",
+        action: "Restart the zone. Until then, a stop or a restart in another zone is not safe, so do not force one.",
       },
       {
         sign: "Latency stays high, and the sync time of a running node stands out.",
@@ -150,8 +150,8 @@ export const runbook: Readonly<Record<AlertName, RunbookEntry>> = {
         sign: "The clients' latency stays high after the leaders have left the node.",
         cause: "A second zone is impaired, so each write waits for the slow node.",
         action:
-          "Repair the other zone. If the slow node's zone has another node, a drain helps too, but takes " +
-          "longer, and writes can fail meanwhile.",
+          "Repair the other zone. A drain of the slow node helps too if its zone has a healthy node, but takes " +
+          "longer, and waits if the disk has stalled. Do not force it.",
       },
     ],
   },
@@ -163,13 +163,13 @@ export const runbook: Readonly<Record<AlertName, RunbookEntry>> = {
         sign: "It has almost no free space.",
         cause: "Its disk is full.",
         action:
-          "Free space, or drain the node if its zone has another one. If another zone is down, repair that " +
-          "first, because the drain cannot finish without it.",
+          "Free space, or drain the node if its zone has another one. If another zone is down, a restart of " +
+          "that zone restores the writes sooner.",
       },
       {
         sign: "No node of its zone has free space.",
-        cause: "The zone's disks are full, so a drain has no target.",
-        action: "Free space. If writes fail, first repair the other impaired zone.",
+        cause: "The zone's disks are full, so a drain would wait for a node with free space.",
+        action: "Free space, or add a node to the zone. If writes fail, first repair the other impaired zone.",
       },
       {
         sign: "It has damaged replicas.",
@@ -190,7 +190,7 @@ export const runbook: Readonly<Record<AlertName, RunbookEntry>> = {
       {
         sign: "They lack a leader.",
         cause: "Two zones have failures, so writes and consistent reads fail.",
-        action: "Restart or reconnect the nodes. A drain needs a leader.",
+        action: "Restart or reconnect the nodes. A drain cannot help, because a replica moves only under a leader.",
       },
     ],
   },

@@ -66,6 +66,8 @@ export function judgeActions(record: IncidentRecord): readonly ActionEffect[] {
     if (group === undefined) return { action, outcome: action.error === null ? "waiting" : "failed", others: [] };
     const measured = measurements.get(group) as Measurement;
     const others = group.actions.filter((other) => other !== action);
+    if (action.waitsFor !== undefined && measured.change === undefined)
+      return { action, outcome: "waiting", others, measured };
     const outcome = others.length > 0 && measured.change !== undefined ? "cannot tell" : judgmentOf(measured);
     return { action, outcome, others, measured };
   });
@@ -95,7 +97,7 @@ export function hasEndedFault({ places }: IncidentRecord, action: Action, fault:
 
 function groupsOf({ actions }: IncidentRecord): readonly Group[] {
   const spans = actions
-    .filter(({ error, waitsFor }) => error === null && waitsFor === undefined)
+    .filter(({ error, waitsFor, movedUntil }) => error === null && (waitsFor === undefined || movedUntil !== undefined))
     .map((action) => {
       const from = action.resumed ?? action.at;
       return { action, from, to: Math.max(from, action.ended ?? Infinity, action.movedUntil ?? 0) };

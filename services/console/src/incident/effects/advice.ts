@@ -1,17 +1,14 @@
 // Finds the mitigations that the runbook advises for a fault of an incident. Advice says nothing about their effect.
-import { calmMs } from "../client-impact.ts";
 import { causes } from "../causes.ts";
 import type { Action, HiddenFault, IncidentRecord } from "../incident-record.ts";
 import { mitigations, type MitigationName } from "../mitigations.ts";
 import { everywhere, processesAt } from "../places.ts";
 
 export type Advice = Pick<Action, "name" | "place">;
-type Situation = Pick<IncidentRecord, "faults" | "places">;
-
-const stoppingCauses: readonly HiddenFault["cause"][] = ["dead", "hung", "power-loss", "isolated"];
+type Situation = Pick<IncidentRecord, "places">;
 
 /** Returns each mitigation of the fault's cause that this cluster allows, at the fault's own place if possible. */
-export function adviceFor({ places }: Pick<Situation, "places">, fault: HiddenFault): readonly Advice[] {
+export function adviceFor({ places }: Situation, fault: HiddenFault): readonly Advice[] {
   const { scope, mitigations: names } = causes[fault.cause];
   const affected = fault.where.flatMap((each) => processesAt(places, each, scope));
   const applies = (name: MitigationName, place: string): boolean => {
@@ -30,20 +27,6 @@ export function adviceFor({ places }: Pick<Situation, "places">, fault: HiddenFa
     const place = [...all.filter((each) => fault.where.includes(each)), ...all].find((each) => applies(name, each));
     return place === undefined ? [] : [{ name, place }];
   });
-}
-
-/** Returns whether another fault had stopped a whole other zone when this one began. Its repair comes first. */
-export function isBesideLostZone({ faults, places }: Situation, fault: HiddenFault): boolean {
-  const nodesOf = ({ where }: HiddenFault) => where.flatMap((place) => processesAt(places, place, "nodes"));
-  const stopped = faults
-    .filter(({ cause }) => stoppingCauses.includes(cause))
-    .filter(({ began, ended }) => began <= fault.began + calmMs && fault.began <= (ended ?? Infinity))
-    .flatMap(nodesOf);
-  return places
-    .filter(({ kind }) => kind === "zone")
-    .map(({ name }) => processesAt(places, name, "nodes"))
-    .filter((nodes) => nodes.length > 0 && !nodes.some((node) => nodesOf(fault).includes(node)))
-    .some((nodes) => nodes.every((node) => stopped.includes(node)));
 }
 
 /** Returns a sentence for each mitigation that only the size of the cluster rules out. */

@@ -10,7 +10,7 @@ export interface Difference {
   readonly measure: "failures" | "latency";
 }
 
-/** Retries make failures depend on each other, so their shares must also differ by this factor. */
+/** With many attempts, chance explains little, so the shares of failures must also differ by this factor. */
 const failureFactor = 4 / 3;
 const latency = { factor: 1.5, marginMs: 50, severeFactor: 3, pMax: 0.05 } as const;
 

@@ -2,8 +2,8 @@
 import { hasHelped, type ActionEffect } from "./action-effects.ts";
 import {
   calmMs,
+  cannotMask,
   findEpisodes,
-  hasTwoImpairedZones,
   isOfRequests,
   maskingMs,
   meanLatencyMs,
@@ -54,10 +54,10 @@ export function findRecovery(record: IncidentRecord, effects: readonly ActionEff
   if (ends.some((end) => Math.abs(end - last.to) <= calmMs / 2)) return { kind: "fault ended", at: last.to };
   // A process that starts again needs some time, so an earlier end may be the reason too.
   const hasEnd = ends.some((end) => end >= last.from && end <= last.to);
-  // With faults in two zones, not every second has a request for an impaired partition.
-  const sufferedTo = last.to + (hasTwoImpairedZones(record, last.to) ? calmMs / 2 : 0);
+  // Not every second has a request for an impaired partition.
+  const sufferedTo = last.to + (cannotMask(record, last.to) ? calmMs / 2 : 0);
   const isInDoubt = during(last).some(({ action, outcome }) => outcome === "cannot tell" && action.at <= sufferedTo);
-  const isMasked = !faults.some(isOfRequests) && !hasEnd && !isInDoubt;
+  const isMasked = !record.isMaskingOff && !faults.some(isOfRequests) && !hasEnd && !isInDoubt;
   return { kind: isMasked ? "masked" : "unexplained", at: last.to };
 }
 

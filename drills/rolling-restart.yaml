@@ -1,11 +1,9 @@
 name: rolling-restart
-description: Every node restarts in turn, and then every instance of a service. Clients should barely notice.
+description: Every node and router restarts in turn, and then every instance of a service. Clients should barely notice.
 load: { shop: 20 }
 steady: 5s
 steps: # without a time, each begins when the one before it has ended
-  - { fault: restart, target: node-1 }
-  - { fault: restart, target: node-2 }
-  - { fault: restart, target: node-3 }
+  - { node: rolling-restart } # each waits until that is safe, and then catches up
   - { fault: restart, target: instance-1, if: service, optional: true }
   - { fault: restart, target: instance-2, if: service, optional: true }
   - { fault: restart, target: instance-3, if: service, optional: true }

@@ -990,6 +990,18 @@ components:
               ended: { type: number }
               touched: { type: [integer, "null"], description: "The number of requests that were exposed to the fault, including those that succeeded." }
               isMitigation: { const: true, description: Present for a shift. }
+              isOfOperation: { const: true, description: Present for a stop or a restart that an operation has made. }
+              operation:
+                description: Present for an operation, such as a drain.
+                type: object
+                required: [state, waits]
+                properties:
+                  state: { enum: [running, waiting, finished, refused, abandoned] }
+                  reason: { type: string }
+                  isUndoneByStep: { const: true }
+                  waits:
+                    type: array
+                    items: { type: object, properties: { began: { type: number }, ended: { type: number }, reason: { type: string } } }
               outside:
                 description: Present if Azimuth did not inject the fault.
                 type: object

@@ -1,6 +1,7 @@
 // Generates the JSON schema of drills and experiments from the tables of settings, loads, faults and measures. Editors
 // use it for completion and validation. It does not describe services, traffic or the capacity model's tables,
 // and offers only the current names of fields.
+import { nodeChanges } from "@azimuth/runs/cluster/node-steps.ts";
 import { assertionNames } from "@azimuth/drills/spec/file/drill-file.ts";
 import { simulatedFaultKinds } from "@azimuth/drills/spec/file/simulated-step-fields.ts";
 import { catalogEntries, seedMax } from "@azimuth/faults/catalog.ts";
@@ -66,6 +67,7 @@ export function drillSchema(): string {
       serviceAssertions: assertions,
       mystery: mapping({
         within: time,
+        masking: flag,
         hints: listOf(text),
         surge: mapping({ at: time, for: time, ...unchecked("writes", "keys", "itemSize") }),
       }),
@@ -123,7 +125,8 @@ function stepSchema(): object {
     after: { enum: awaitedCalls },
     follows: { enum: awaitedCalls },
     within: time,
-    node: { enum: ["add", "drain", "lose"] },
+    node: { enum: nodeChanges },
+    force: flag,
     count: { type: "integer" },
     if: { enum: ["regions", "service"] },
     at: time,

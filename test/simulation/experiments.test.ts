@@ -170,7 +170,7 @@ recovery: 1s`);
 test("a step that the cluster refuses leaves the run without a verdict", async () => {
   const { outcome, problems } = await simulate("steps: [{ node: drain, target: node-1 }]");
   assert.equal(outcome, "none");
-  assert.match(problems[0]!, /node-1 could not be drained/);
+  assert.match(problems[0]!, /Drain of node-1 was refused: node-1 is the only node/);
 });
 
 test("a random node or a follower is never the other end of its own link", async () => {

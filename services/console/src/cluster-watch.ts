@@ -5,6 +5,7 @@
 // While no page is open, a background poll reads the faults, the events and the request records, which is cheap. It
 // collects the status of all processes only during a fault, and otherwise rarely, unless a real network connects them.
 import type { CurrentFault } from "@azimuth/faults/fault.ts";
+import type { SeenOperations } from "@azimuth/operator/operations/operation.ts";
 import { describeFault } from "@azimuth/faults/fault-names.ts";
 import { serializeRecord, type SerializedRecord } from "@azimuth/faults/legacy-names.ts";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
@@ -188,6 +189,13 @@ export class ClusterWatch {
     return { run: this.#startedAt, ...this.log.since(after) };
   }
 
+  /** Returns the operations. Unless `isFresh`, the nodes' events may be a few seconds old. */
+  async operations(isFresh: boolean): Promise<SeenOperations> {
+    // A read that is in progress may have begun before the last event.
+    if (isFresh) await Promise.resolve(this.#readingEvents).then(() => this.#readEvents());
+    return { now: this.#deps.clock.wallNow(), operations: this.log.operations.operations };
+  }
+
   /** Starts the background poll. It runs until the signal aborts. */
   start(log: Pick<Logger, "unexpected" | "warn">, signal: AbortSignal): void {
     this.#logger = new ClusterLogger(log);
@@ -312,7 +320,8 @@ export class ClusterWatch {
   /** Limits the nodes' events separately, so that the elections after a fault do not displace the fault. */
   #newestEvents(): readonly LoggedEvent[] {
     const counts = { console: 0, nodes: 0 };
-    return this.log.events.filter(({ kind }) => ++counts[kind === "fault" ? "console" : "nodes"] <= eventsShown);
+    const isOfOperator = (kind: string): boolean => kind === "fault" || kind === "operation" || kind === "node";
+    return this.log.events.filter(({ kind }) => ++counts[isOfOperator(kind) ? "console" : "nodes"] <= eventsShown);
   }
 
   /** Concurrent callers share one read, so that no request is counted twice. */

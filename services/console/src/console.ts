@@ -15,6 +15,8 @@
 //   POST /api/split    { partition, at? };  POST /api/scrub  a ScrubRequest → { results }
 //   GET  /api/nodes    the replicas of each node;  POST /api/nodes { name, action: "drain", "use" or "remove" }
 //   POST /api/node-check { name, action } → { reasons } for which a drain or a removal is not safe now
+//   GET  /api/operations  SeenOperations;  GET /api/operations/latest  the same after a read of the nodes' events
+//   POST /api/operations  an OperationReport of a client
 //   GET  /api/drills   the built-in drills and the built-in loads;  GET /api/drills/report  the last verdict as a page
 //   POST /api/drills   { name } or { load, perSecond? } → a DrillView;  POST /api/drills/check, /api/drills/stop
 //   GET  /api/drills/runs  the latest drills, { runs: ListedDrill[] };  GET /api/drills/report/ID  the report of one
@@ -69,6 +71,7 @@ import { IncidentManager } from "./incident/incident-manager.ts";
 import { incidentReads, withIncidentActions } from "./incident/incident-routes.ts";
 import { recentAttempts } from "./incident/incident-view.ts";
 import { createLabRoute, type LabFiles } from "./lab-route.ts";
+import { withOperationReports } from "./operations/operation-routes.ts";
 import { EndpointWatch } from "./outside/endpoint-watch.ts";
 import { sendRequest, ServiceAccess } from "./service-access.ts";
 import { withReachableEndpoints } from "./sharing/reachable-endpoints.ts";
@@ -145,7 +148,7 @@ interface ConsoleParts {
 
 function serveCluster(deps: ConsoleDeps, config: ConsoleConfig, hosts: HostWatch, mask: FaultMask): ConsoleHandler {
   const parts = createParts(deps, config, hosts, mask);
-  const actions = allActions(deps, config, parts);
+  const actions = withOperationReports(deps, parts.watch.log.operations, allActions(deps, config, parts));
   const reads = allReads(deps, config, parts);
   return serveRoutes({ ...namedRoutes(reads, actions), ...pageRoutes(deps) });
 }
@@ -155,7 +158,14 @@ function createParts(deps: ConsoleDeps, config: ConsoleConfig, hosts: HostWatch,
   const access = new ServiceAccess({ ...deps, status }, config);
   const instances = () => watch.service.instances(config.regions?.[0]?.name ?? "");
   const drills = new DrillManager(
-    { ...deps, onUnanswered: (call) => watch.traffic.takeUnanswered(call) },
+    {
+      ...deps,
+      onUnanswered: (call) => watch.traffic.takeUnanswered(call),
+      timeline: {
+        list: (isFinal) => watch.operations(isFinal),
+        report: async (report) => watch.log.operations.takeReport(report, deps.clock.wallNow()),
+      },
+    },
     { cluster: config, access, hasService: () => instances().length > 0 },
   );
 
@@ -289,6 +299,8 @@ function allReads(deps: ConsoleDeps, config: ConsoleConfig, parts: ConsoleParts)
       return { status: 200, body: { ...report, sentences: capacityMessages(report) } };
     },
     "/api/nodes": () => listCopies(deps.fetchJson, nodeSourcesOf(config)),
+    "/api/operations": async () => ({ status: 200, body: await watch.operations(false) }),
+    "/api/operations/latest": async () => ({ status: 200, body: await watch.operations(true) }),
     "/api/tour": () => tour.view(),
     ...runReads(drills, experiments),
     "/health": () => ({ status: 200, body: { status: "ok" } }),

@@ -38,6 +38,7 @@ export interface DrillManagerDeps {
   /** Without it, the reports and the timeline are only in memory. */
   readonly history?: HistoryStore | undefined;
   readonly listOutsideFaults?: DrillDeps["listOutsideFaults"];
+  readonly timeline?: DrillDeps["timeline"];
 }
 
 export interface DrillTargets {

@@ -19,10 +19,11 @@ import type { ClusterStatus, NodeState, ProcessView } from "@azimuth/operator/cl
 import { stopsProcesses, type OutsideFault } from "@azimuth/faults/outside-fault.ts";
 import { isInstanceName } from "@azimuth/zonal-service/instances/placement.ts";
 import { DamageEvents } from "./damage-events.ts";
+import { OperationLog, type OperationEvent } from "./operations/operation-log.ts";
 import type { TrafficSum } from "./traffic-line.ts";
 
-/** An event of the nodes, or a fault or its end, which the console records itself. */
-export type LoggedEvent = LogLine & (ClusterEvent | { readonly kind: "fault" });
+/** An event of the nodes, or one that the console records itself: that of an operation, or a fault or its end. */
+export type LoggedEvent = LogLine & (ClusterEvent | OperationEvent | { readonly kind: "fault" });
 
 /** The response of POST /api/events. */
 export interface EventList {
@@ -129,6 +130,7 @@ export class EventLog {
   #leaderless: { readonly since: number; isLogged: boolean } | undefined;
   #counted = 0;
   readonly #damage = new DamageEvents();
+  readonly operations = new OperationLog((event) => this.#add({ id: ++this.#counted, ...event, tone: toneOf(event) }));
 
   /** The events, newest first. */
   get events(): readonly LoggedEvent[] {
@@ -151,7 +153,8 @@ export class EventLog {
 
   /** Whether the last status showed nothing whose outcome an event is waiting for. */
   get isSettled(): boolean {
-    return this.#incidents.length === 0 && this.#down.size === 0 && this.#leaderless === undefined;
+    const isQuiet = this.#incidents.length === 0 && !this.operations.isDraining;
+    return isQuiet && this.#down.size === 0 && this.#leaderless === undefined;
   }
 
   /** Whether this outside fault has ended, and the log says so. */
@@ -189,7 +192,10 @@ export class EventLog {
 
   /** Adds events of the nodes. */
   take(events: readonly ClusterEvent[]): void {
-    for (const event of events) this.#add({ id: ++this.#counted, ...event, tone: toneOf(event) });
+    for (const event of events) {
+      this.#add({ id: ++this.#counted, ...event, tone: toneOf(event) });
+      this.operations.takeEvent(event);
+    }
   }
 
   /** A sentence that can quote a key or a process's output needs a `guestSentence` without them. */
@@ -229,6 +235,7 @@ export class EventLog {
     this.#compareProcesses(status, observation.outsideFaults ?? []);
     this.#followIncidents(status, traffic);
     this.#watchLeaders(status);
+    this.operations.takeStatus(status);
     for (const [at, sentence, tone] of this.#damage.eventsIn(status)) {
       const isRestored = !this.#hasObserved && this.#events.some((event) => event.sentence === sentence);
       if (!isRestored) this.note(at, sentence, tone);
@@ -398,8 +405,9 @@ export class EventLog {
   }
 }
 
-function toneOf({ kind, cause }: ClusterEvent): LoggedEvent["tone"] {
-  if (kind === "catch-up") return "good";
+function toneOf({ kind, cause }: ClusterEvent | OperationEvent): LoggedEvent["tone"] {
+  if (kind === "catch-up" || cause === "drained" || cause === "finished") return "good";
+  if (kind === "operation") return cause === "running" ? "plain" : "warn";
   if (kind === "no-split" || (kind === "link" && cause === "relayed")) return "warn";
   if (kind === "health") return cause === "recovered" || cause === "stable" ? "good" : "warn";
   return ["unreachable", "timeout", "down", "discarded"].includes(cause) ? "warn" : "plain";

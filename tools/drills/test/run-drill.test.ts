@@ -10,12 +10,14 @@ import { createRealRandom } from "@azimuth/foundation/real-random.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";
 import type { ProgramExit } from "@azimuth/harness/programs/program.ts";
 import { depsOfConsole } from "../src/run/cluster-deps.ts";
+import type { NodeChange } from "@azimuth/runs/cluster/node-steps.ts";
 import type { Drill } from "../src/spec/drill.ts";
 import type { DrillDeps } from "../src/run/drill-deps.ts";
 import { verdictText } from "../src/report/report-text.ts";
 import { startDrill, type DrillOptions } from "../src/run/timed/run-drill.ts";
 import { withSeed } from "../src/run/timed/run-steps.ts";
 import { key, request, start } from "./fixtures.ts";
+import { mockOperations, seenOperation, timelineOf } from "./mock-operations.ts";
 
 const kill = (target: string, forMs: number): FaultSpec => ({ kind: "kill", target, forMs });
 const drillOf = (...steps: Drill["steps"]): Drill => ({
@@ -83,6 +85,7 @@ interface MockOptions {
   readonly alarmAt?: (ms: number) => string | undefined;
   /** The metric that the alarm watches. Only the latency of UpdateItem on Things has data. */
   readonly watched?: object;
+  readonly more?: Partial<DrillDeps>;
 }
 
 function cluster({
@@ -102,6 +105,7 @@ function cluster({
   processes = ["node-1"],
   slowAt = Infinity,
   busyUntil = 0,
+  more,
 }: MockOptions = {}) {
   const clock = new ManualClock();
   const actions: string[] = [];
@@ -169,6 +173,7 @@ function cluster({
         { router: "router-1", run: runAt(clock.now()), detail: "full", now: start + clock.now(), missed: 0, requests },
       ];
     },
+    ...more,
   };
   const run = async (drill: Drill, options: DrillOptions & { readonly stopAt?: number } = {}) => {
     const running = startDrill(deps, drill, options);
@@ -650,4 +655,95 @@ test("busy CPUs leave slow calls without a verdict, unless a fault explains them
   }
   assert.equal(await judge("nodes", Infinity, recovery), "none by machine");
   assert.equal(await judge("nodes", Infinity, latency), "failed");
+});
+
+const operation = (change: NodeChange["change"], target?: string, fields = {}): Drill["steps"][number] => ({
+  atMs: undefined,
+  fault: { kind: "node", change, target, ...fields },
+});
+
+test("a step waits for the drain before it, and the drill undoes only its own drain", async () => {
+  const { more, requests } = mockOperations({ draining: ["node-2"] });
+  const steps = [operation("drain", "node-1"), operation("drain", "node-2"), operation("restart", "router-1")];
+  const verdict = await cluster({ more }).run(drillOf(...steps));
+  assert.equal(verdict.outcome, "passed", verdict.why ?? "");
+  assert.deepEqual(requests, [
+    "drain node-1",
+    "empty node-1",
+    "drain node-2",
+    "empty node-2",
+    "restart router-1",
+    "use node-1",
+  ]);
+  assert.match(verdictText(verdict, { colour: false }), /Operations\n  Drain of node-1: finished after /);
+});
+
+test("a drill that is stopped during a drain undoes it", async () => {
+  const { more, requests } = mockOperations({ blocker: "node-2 is down." });
+  const { outcome } = await cluster({ more }).run(drillOf(operation("drain", "node-1")), { stopAt: 2_000 });
+  assert.deepEqual([outcome, requests], ["none", ["drain node-1", "use node-1"]]);
+});
+
+test("an operation that is refused or never finishes is no pass, and does not hide failed calls", async () => {
+  const drill = drillOf(operation("restart", "node-1", { withinMs: 3_000 }), operation("drain", "node-2"));
+  const { more, requests } = mockOperations({ blocker: "node-2 is down." });
+  const { outcome, why } = await cluster({ more }).run(drill);
+  assert.deepEqual([outcome, requests], ["none", []]);
+  assert.equal(why, "Restart of node-1 did not finish: It was given up after 3 s. node-2 is down.");
+  assert.equal((await cluster({ more, cutOffAt: 2_000 }).run(drill)).outcome, "failed");
+  const refused = await cluster({ more }).run(drillOf(operation("remove", "node-1")));
+  assert.deepEqual([refused.outcome, refused.why], ["none", "Removal of node-1 was refused: node-1 is in use."]);
+});
+
+test("a step may undo a drain that is still waiting", async () => {
+  const { more, requests } = mockOperations({ blocker: "node-2 is down." });
+  const drill = drillOf(operation("drain", "node-1"), { ...operation("undo", "node-1"), atMs: 4_000 });
+  const verdict = await cluster({ more }).run(drill);
+  assert.deepEqual([verdict.outcome, requests], ["passed", ["drain node-1", "use node-1"]]);
+  assert.match(verdictText(verdict, { colour: false }), /undid it\); waited for .* \(node-2 is down\)/);
+});
+
+test("a rolling restart takes every node and router, and each has caught up before the next", async () => {
+  const { more, requests } = mockOperations({ pollsToCatchUp: 3 });
+  assert.equal((await cluster({ more }).run(drillOf(operation("rolling-restart")))).outcome, "passed");
+  const expected = ["node-1", "node-2", "router-1", "router-2"].flatMap((name) => [
+    `restart ${name}`,
+    `caught up ${name}`,
+  ]);
+  assert.deepEqual(requests, expected);
+});
+
+test("a rolling restart says that it leaves out the only router, unless it is forced", async () => {
+  const { more, requests } = mockOperations({ routerNames: ["router-1"] });
+  const verdict = await cluster({ more }).run(drillOf(operation("rolling-restart")));
+  assert.deepEqual([verdict.outcome, requests], ["passed", ["restart node-1", "restart node-2"]]);
+  assert.match(verdictText(verdict, { colour: false }), /finished after .*It leaves out router-1, because/);
+  await cluster({ more }).run(drillOf(operation("rolling-restart", undefined, { force: true })));
+  assert.equal(requests.at(-1), "restart router-1");
+});
+
+test("a step that cannot work on the cluster is refused before the steady state", async () => {
+  for (const [step, message] of [
+    [operation("add"), /^The step "node: add" needs `azimuth drill run` on a local cluster/],
+    [operation("drain", "node-9"), /^The cluster has no node-9/],
+  ] as const) {
+    const { more, requests } = mockOperations();
+    const { outcome, why, times } = await cluster({ more }).run(drillOf(operation("drain", "node-1"), step));
+    assert.deepEqual([outcome, requests], ["none", []]);
+    assert.match(why ?? "", message);
+    assert.ok(times.ended - times.began < 1_000);
+  }
+});
+
+test("an observation passes with an operation that someone else has finished, and with no other", async () => {
+  const observe = async (state: Parameters<typeof seenOperation>[0], sinceMs = 1_500) => {
+    const { clock, run } = cluster({ more: { timeline: timelineOf(() => clock, seenOperation(state, sinceMs)) } });
+    const meanwhile = () => new Promise<void>((resolve) => clock.after(3_000, resolve));
+    const { outcome, why } = await run(drillOf(), { meanwhile, needsFault: true });
+    return `${outcome}: ${why}`;
+  };
+  assert.equal(await observe("finished"), "passed: null");
+  assert.equal(await observe("refused"), "none: Drain of node-4 was refused: A reason.");
+  assert.equal(await observe("waiting"), "none: Drain of node-4 did not finish: A reason.");
+  assert.match(await observe("finished", -500), /^none: No fault/);
 });

@@ -128,7 +128,10 @@ claims: [{ errors: 1% }, { p99Ms: 1s, where: { variant: other } }, { p50Ms: 1s, 
     );
   for (const [position, point] of experiment.points.entries()) {
     for (const seed of seeds.slice(0, 10)) {
-      const faults = faultsOf(point, seed);
+      // The faults of a failed run have the times at which they began, and wait for no operation.
+      const faults = faultsOf(point, seed).map((step) =>
+        "fault" in step ? { atMs: step.atMs, fault: step.fault } : step,
+      );
       const written = planExperiment(
         drillOf(failureFile(experiment, source, { point: position, seed, faults, script: "a.mjs" })),
       );

@@ -1,6 +1,7 @@
 // One interface to a running cluster for all commands. For a local cluster it calls the host agent (the supervisor of
 // the processes) and the nodes directly, which works even when the console has been killed. For a remote cluster it
 // calls the console's routes.
+import { randomUUID } from "node:crypto";
 import type { NodeAction } from "@azimuth/cluster/control/commands.ts";
 import { EventLog, type EventList } from "@azimuth/console/event-log.ts";
 import { EventReader } from "@azimuth/console/event-reader.ts";
@@ -21,6 +22,8 @@ import { loginHeaders, type FetchJson, type FetchResult } from "@azimuth/operato
 import { fieldOf, stringAt } from "@azimuth/operator/json-fields.ts";
 import type { LocateRequest } from "@azimuth/operator/locate/locate-key.ts";
 import { checkNodeAction, listCopies, requestNodeAction } from "@azimuth/operator/node-actions.ts";
+import { timelineOfConsole } from "@azimuth/operator/operations/operation-timeline.ts";
+import { refusalOfNodeAction, type OperationReport } from "@azimuth/operator/operations/operation.ts";
 import { requestScrub } from "@azimuth/operator/scrub/request-scrub.ts";
 import type { ScrubRequest } from "@azimuth/operator/scrub/scrub-report.ts";
 import { endFaults, listFaults, sendFault } from "@azimuth/operator/send-fault.ts";
@@ -81,6 +84,8 @@ export interface ClusterClient {
   act(command: ProcessCommand, target: string): Promise<Response>;
   /** Stops or restarts a target if the control plane permits it. */
   plannedStop(request: StopRequest): Promise<Response>;
+  /** Adds to the console's timeline, if the console responds. */
+  reportOperation(report: OperationReport): Promise<void>;
   split(partition: number, at: string | undefined): Promise<Response>;
   /** Starts or continues scrubs, and returns their results so far. */
   scrub(request: ScrubRequest): Promise<Response>;
@@ -180,6 +185,7 @@ function localClient(
           ? throughConsole.plannedStop(request)
           : performStop(stoppableCluster({ clock: createRealClock(), fetchJson, status }, actionSources), request),
       ),
+    reportOperation: throughConsole.reportOperation,
     // The code that encodes keys is large, and no other command needs it.
     locate: async (request) =>
       (await import("@azimuth/operator/locate/locate-key.ts")).locateKey({ fetchJson, status }, sources, request),
@@ -198,8 +204,12 @@ function localClient(
     startIncident: (request) => whenRunning(() => throughConsole.startIncident(request)),
     endIncident: () => whenRunning(() => throughConsole.endIncident()),
     nodes: {
-      request: (name, action, options) =>
-        whenRunning(() => requestNodeAction(fetchJson, nodeSources, { name, action, ...options })),
+      async request(name, action, options) {
+        const reply = await whenRunning(() => requestNodeAction(fetchJson, nodeSources, { name, action, ...options }));
+        const refusal = refusalOfNodeAction(name, action, reply);
+        if (refusal !== undefined) await throughConsole.reportOperation({ id: randomUUID(), ...refusal });
+        return reply;
+      },
       check: (name, action) => whenRunning(() => checkNodeAction(fetchJson, nodeSources, { name, action })),
       listReplicas: () => whenRunning(() => listCopies(fetchJson, nodeSources)),
     },
@@ -255,6 +265,7 @@ function remoteClient(fetchJson: FetchJson, console: string): ClusterClient {
         throw new CommandError(`${console} is an older console, which can ${action} only with --force.`);
       return forMs === undefined ? post(action, { target }) : post("faults", { kind: action, target, forMs });
     },
+    reportOperation: timelineOfConsole(fetchJson, console).report,
     locate: (request) => post("locate", request),
     split: (partition, at) => post("split", { partition, at }),
     scrub: (request) => post("scrub", request),

@@ -2,6 +2,7 @@
 // consists of short requests, so that each new reason is printed, and Ctrl-C leaves nothing pending.
 import { randomUUID } from "node:crypto";
 import { fieldOf, stringAt, textsAt } from "@azimuth/operator/json-fields.ts";
+import { endOfStop, type OperationProgress } from "@azimuth/operator/operations/operation.ts";
 import type { StopRequest } from "@azimuth/operator/stops/perform-stop.ts";
 import { CommandError } from "../command-error.ts";
 import type { CommandContext } from "../context.ts";
@@ -39,7 +40,11 @@ export async function runPlannedStop(context: CommandContext, command: PlannedSt
     const beside = action === "stop" ? targets.slice(position + 1) : [];
     const catchUpMs = force ? 0 : Math.min(waitMs, catchUpMsMax);
     const request = { action, target, beside, holder, forMs, force, dryRun, waitMs, catchUpMs };
-    const response = await stopWhenSafe(context, cluster, request);
+    // A forced stop is a fault in the timeline.
+    const operation = { id: `${holder} ${position}`, change: action, target };
+    const report = async (progress: OperationProgress) =>
+      dryRun || force ? undefined : cluster.reportOperation({ ...operation, ...progress });
+    const response = await stopWhenSafe(context, cluster, request, report);
     if (dryRun) {
       await requireKnown(cluster, stringAt(response.body, "target") ?? target);
       context.print(`It is safe to ${action} ${target} now. Nothing was changed.\n`);
@@ -59,19 +64,24 @@ export async function stopWhenSafe(
   { print, now }: Pick<CommandContext, "print" | "now">,
   cluster: Pick<ClusterClient, "plannedStop">,
   request: StopRequest,
+  report?: (progress: OperationProgress) => Promise<void>,
 ): Promise<Response> {
   const { action, target, beside = [], dryRun = false, waitMs = 0 } = request;
   const what = `${action} ${[target, ...beside].join(", ")}`;
   const deadline = now() + (dryRun ? 0 : waitMs);
+  await report?.({ state: "running" });
   for (let lastReason = ""; ;) {
     const response = await cluster.plannedStop({ ...request, waitMs: Math.min(waitMs, attemptMs) });
     if (fieldOf(response.body, "isUnsafe") !== true) {
+      await report?.(endOfStop(response));
       if (dryRun && response.status !== 200) throw new CommandError(errorOf(response));
       return response;
     }
     for (const name of textsAt(response.body, "started", "")) print(`${name} running\n`);
     const reason = errorOf(response);
-    if (now() >= deadline) throw new CommandError(`It is not safe to ${what} now. ${reason} ${overrideAdvice}`);
+    const isLate = now() >= deadline;
+    if (isLate || reason !== lastReason) await report?.({ state: isLate ? "refused" : "waiting", reason });
+    if (isLate) throw new CommandError(`It is not safe to ${what} now. ${reason} ${overrideAdvice}`);
     if (reason !== lastReason) print(`Waiting to ${what}. ${reason}\n`);
     lastReason = reason;
   }

@@ -152,9 +152,10 @@ export const drillObserve = defineCommand({
   name: "drill observe",
   summary: "Give a verdict on a running application, without injecting a fault",
   details:
-    "It records the application's traffic while you cause faults, such as with `kubectl drain` or a chaos " +
-    "tool. The verdict comes when the time is over, or at Ctrl-C. The default assertions are `errors: 0%`, " +
-    "`outage: 5s` and `findings: 0`.\n\nExit codes: 0 passed, 1 failed, 2 no verdict, as when no fault occurred.",
+    "It records the application's traffic while you cause faults, such as with a chaos tool, or perform " +
+    "operations, such as `azimuth drain`. The verdict comes when the time is over, or at Ctrl-C. The default " +
+    "assertions are `errors: 0%`, `outage: 5s` and `findings: 0`.\n\nExit codes: 0 passed, 1 failed, 2 no verdict, " +
+    "as when nothing happened, or an operation was refused or did not finish.",
   flags: {
     for: { value: "DURATION", description: "How long to observe (default: until Ctrl-C, an hour at most)" },
     assert: {

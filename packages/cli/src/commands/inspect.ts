@@ -18,6 +18,7 @@ const eventKinds = [
   "health",
   "link",
   "table",
+  "operation",
   "fault",
   "gap",
 ];

@@ -1,6 +1,7 @@
 // Declares `azimuth restart`, and the flags that it shares with `azimuth stop TARGET` and the other planned operations.
 // `azimuth fault restart` and `azimuth fault stop` are the same actions as faults, without a check.
 import type { PlannedStop, Safety } from "../cluster/planned-stop.ts";
+import type { RollingRestart } from "../cluster/rolling-restart.ts";
 import { UsageError } from "../command-error.ts";
 import type { CommandContext } from "../context.ts";
 import { defineCommand, type FlagValues } from "../parser/definition.ts";
@@ -33,8 +34,12 @@ export const restart = defineCommand({
   details:
     "It waits while the restart would cost a partition its quorum, and afterwards until the node has caught up. " +
     "`azimuth fault restart` does not check.",
-  arguments: [plannedTarget],
+  arguments: [{ ...plannedTarget, optional: true }],
   flags: {
+    rolling: {
+      description:
+        "Restart every node and router, or those of TARGET, one at a time. The default of --wait is then 10min",
+    },
     ...plannedStopFlags,
     for: { value: "DURATION", description: "Has no effect, because a restart has no duration", isAdvanced: true },
     ...whereFlags,
@@ -42,9 +47,20 @@ export const restart = defineCommand({
   examples: [
     ["azimuth restart az-2", "Restart the processes of a zone"],
     ["azimuth restart node-1 --dry-run", "Ask whether the cluster can spare a node"],
+    ["azimuth restart --rolling", "Restart the whole cluster while it serves requests"],
   ],
-  parse: ({ flags, args }) => plannedStop("restart", args, flags),
-  run: runPlannedStop,
+  parse({ flags, args }): PlannedStop | RollingRestart {
+    if (flags.rolling === true) {
+      const waitMs = parseDurationFlag("wait", flags.wait);
+      return { kind: "rolling-restart", targets: args, waitMs, ...parseSafety(flags), where: parseWhere(flags) };
+    }
+    if (args.length === 0) throw new UsageError("restart needs a TARGET, such as node-2, or --rolling");
+    return plannedStop("restart", args, flags);
+  },
+  run: async (context, input) =>
+    input.kind === "planned-stop"
+      ? runPlannedStop(context, input)
+      : (await import("../cluster/rolling-restart.ts")).runRollingRestart(context, input),
 });
 
 export function plannedStop(

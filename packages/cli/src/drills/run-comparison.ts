@@ -6,6 +6,7 @@ import { comparisonJunit } from "@azimuth/drills/report/compare/comparison-junit
 import { summarizeRun, type RunSummary } from "@azimuth/drills/judge/compare/run-summary.ts";
 import {
   drillOfVariant,
+  hasOwnCluster,
   isComparison,
   repeatOf,
   sweepOf,
@@ -69,7 +70,7 @@ export async function runComparison(
   const drills = variantsOf(drill).map((variant) => drillOfVariant(drill, variant));
   const ignored = checking(command.file, () => checkForRealCluster(drills));
   if ((command.where.data ?? command.where.console) !== undefined) {
-    const feature = drill.nodeSteps === undefined ? "variants or repeats" : "steps on nodes";
+    const feature = hasOwnCluster(drill) ? '"node: lose"' : "variants or repeats";
     const subject = `A drill with ${drill.cluster === undefined ? feature : '"cluster"'}`;
     throw new CommandError(`${subject} runs on temporary clusters; omit --data and --console.`);
   }
@@ -147,8 +148,8 @@ function planVariant(drill: Drill, variant: Variant, position: number, command: 
   if (own.service?.compose !== undefined && own.cluster !== undefined) {
     throw new CommandError(`${subject} has "cluster", but the containers of a Compose service keep their own.`);
   }
-  if (own.service?.compose !== undefined && own.nodeSteps !== undefined) {
-    throw new CommandError(`${subject} has steps on nodes, but a Compose service has no temporary cluster.`);
+  if (own.service?.compose !== undefined && hasOwnCluster(own)) {
+    throw new CommandError(`${subject} has "node: lose", but a Compose service has no temporary cluster.`);
   }
   if (own.service?.compose !== undefined && env?.length) {
     throw new CommandError(

@@ -22,7 +22,7 @@ import { allowsAws, type GuardSpec, type ProgramOptions } from "@azimuth/harness
 import { commandText, type CommandLine } from "@azimuth/harness/programs/program.ts";
 import { startRealProgram } from "@azimuth/harness/programs/real-program.ts";
 import { isRunning, type ClusterChoice } from "./choose-cluster.ts";
-import { eventsSince, nodeChangesOf } from "./cluster-access.ts";
+import { eventsSince, nodeChangesOf, withCurrentNodes } from "./cluster-access.ts";
 import { findDrill, observingDrill } from "./drill-files.ts";
 import { publishDrill, type ConsoleAddress } from "./publish-drill.ts";
 import {
@@ -44,7 +44,8 @@ import { optimizeOnlyHotCode } from "@azimuth/local-cluster/installation.ts";
 import { fetchJsonOf } from "@azimuth/local-cluster/local-agent.ts";
 import { readLocalCluster } from "@azimuth/local-cluster/local-files.ts";
 import { Claim } from "@azimuth/operator/agents/claim.ts";
-import { withKeptConnections } from "@azimuth/operator/http.ts";
+import { loginHeaders, withKeptConnections } from "@azimuth/operator/http.ts";
+import { timelineOfConsole } from "@azimuth/operator/operations/operation-timeline.ts";
 import { readCpu } from "@azimuth/zonal-service/real-cpu.ts";
 import { requestsCsv } from "@azimuth/runs/record/requests-csv.ts";
 import { consoleLogin } from "../cluster/console-access.ts";
@@ -334,9 +335,13 @@ async function openDeps(
     throw new CommandError(`The local cluster is not running; \`${invocation.line("start", directory)}\` starts it.`);
   }
   const login = consoleLogin(cluster, directory, environment);
-  const sources = { ...cluster, nodes: [...cluster.nodes], omitsLongPages: true };
-  const deps = depsOfCluster(own, sources, findService(invocation, environment, where));
-  const nodes = temporary && nodeChangesOf(context, directory, sources);
+  const timeline = timelineOfConsole(
+    (address, options) => own.fetchJson(address, { ...options, headers: loginHeaders(login) }),
+    cluster.console,
+  );
+  const sources = withCurrentNodes(cluster, directory);
+  const deps = depsOfCluster({ ...own, timeline }, sources, findService(invocation, environment, where));
+  const nodes = nodeChangesOf(context, directory);
   const discardsData = temporary !== undefined && !keepsData;
   return { deps: { ...deps, readEvents, nodes, discardsData }, console: { url: cluster.console, login } };
 }

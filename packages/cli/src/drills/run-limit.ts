@@ -122,7 +122,7 @@ function drillWith({ invocation }: CommandContext, command: FindLimit, varied: V
   if (isComparison(drill)) {
     throw new CommandError(
       'A search for a limit takes a drill without "variants" and "repeat", ' +
-        'and without "vary", "cluster" and steps on nodes.',
+        'and without "vary", "cluster" and "node: lose".',
     );
   }
   return withCommandLine(drill, isRate ? { ...command, rate: String(value) } : command);

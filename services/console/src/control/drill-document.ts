@@ -1,6 +1,6 @@
 // Reads drills (chaos experiments) and assertions that arrive over HTTP, in the format of a drill file. The console
 // never runs a command for a caller, so it rejects the fields that would need one.
-import { isComparison, type Drill } from "@azimuth/drills/spec/drill.ts";
+import { hasOwnCluster, isComparison, type Drill } from "@azimuth/drills/spec/drill.ts";
 import type { Expectations } from "@azimuth/drills/run/observation.ts";
 import { isJson } from "@azimuth/harness/data/item.ts";
 import { ControlError } from "./control-error.ts";
@@ -22,9 +22,9 @@ export async function readDrillDocument(document: unknown): Promise<Drill | stri
 /** Returns the reason why the console cannot run a drill, if there is one. */
 export async function refusalOf(drill: Drill): Promise<string | undefined> {
   const { perSecondMax } = await import("@azimuth/runs/loads/all-loads.ts");
-  const { cluster, varied, nodeSteps, load } = drill;
-  if ((cluster ?? varied ?? nodeSteps) !== undefined || (load?.perSecond ?? 0) > perSecondMax) {
-    return `"cluster", "vary", steps on nodes and a load above ${perSecondMax} need \`azimuth simulate\`.`;
+  const { varied, load } = drill;
+  if (hasOwnCluster(drill) || varied !== undefined || (load?.perSecond ?? 0) > perSecondMax) {
+    return `"cluster", "vary", "node: lose" and a load above ${perSecondMax} need \`azimuth simulate\`.`;
   }
   if (drill.simulatedSteps !== undefined) return "Random faults and the faults of clients need `azimuth simulate`.";
   if (isComparison(drill)) return '"variants" and "repeat" work only in `azimuth drill run`.';

@@ -1,6 +1,7 @@
 // A fault as a drill's history has it, whether the drill has injected it or has only seen it.
 import type { OutsideFault } from "@azimuth/faults/outside-fault.ts";
 import type { Interruption } from "@azimuth/operator/agent-commands.ts";
+import type { OperationCourse } from "@azimuth/operator/operations/operation.ts";
 import type { StepFault } from "../spec/drill.ts";
 import type { Replacement } from "./replacement.ts";
 
@@ -32,8 +33,17 @@ export interface LoggedFault {
   readonly isOptional?: boolean;
   /** The name of the template's action that the fault comes from. */
   readonly action?: string | undefined;
+  /** Present for an operation, whose `spec` is a `node` step. */
+  readonly operation?: OperationResult;
   /** Present if Azimuth did not inject the fault. */
   readonly outside?: Pick<OutsideFault, "cause" | "hasRestarted" | "zone"> & { readonly hasEnded: boolean };
+}
+
+/** How an operation has gone. Its state is "running" or "waiting" if the drill ended first. */
+export interface OperationResult extends Pick<OperationCourse, "state" | "reason"> {
+  readonly waits: readonly { readonly began: number; readonly ended: number; readonly reason: string }[];
+  /** Whether it did not finish only because a later step of the drill undid it. */
+  readonly isUndoneByStep?: true;
 }
 
 /** A clause for each cause of an early end. */

@@ -17,6 +17,7 @@ import type { DrillVerdict, InjectedFault } from "./drill-verdict.ts";
 import { blameMachine } from "./excuse-overload.ts";
 import { examineTraffic, unexamined, type Examination } from "./examine-traffic.ts";
 import { judgeWithInterference } from "./interference.ts";
+import { checkOperations, operationBehind } from "./judge-operations.ts";
 import { judgePhases } from "./judge-phases.ts";
 import { judgeUsers, type UsersJudgment } from "./judge-users.ts";
 import { measureCalls, type MeasuredCalls } from "./measure-calls.ts";
@@ -193,6 +194,8 @@ function describeFaults(
       ...(exposed && { exposed }),
       ...command,
       ...(each.spec.kind === "shift" && { isMitigation: true as const }),
+      ...(each.operation && { operation: each.operation }),
+      ...(operationBehind(each, run.faults) && { isOfOperation: true as const }),
       ...(outside && { outside }),
     };
   });
@@ -209,6 +212,7 @@ function decideOutcome(
       ...checkFaults(run, touched, tolerate),
       ...(users?.checks ?? []),
       ...noVerdict(skipReason, run.limitedBy),
+      ...checkOperations(run.faults),
       ...checkLackOfFault(run, touched),
       ...untestedChecks(examination.untested),
       ...untestedChecks(traffic.missed > 0 ? [`${traffic.missed} requests exceeded the recording limit`] : []),

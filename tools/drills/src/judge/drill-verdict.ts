@@ -8,6 +8,7 @@ import type { TimedEvent } from "../evidence/drill-events.ts";
 import type { DrillTimes } from "../evidence/drill-times.ts";
 import type { Guarantee } from "../evidence/guarantee.ts";
 import type { ApplicationResult } from "../evidence/history.ts";
+import type { OperationResult } from "../evidence/logged-fault.ts";
 import type { NoVerdict } from "../evidence/no-verdict.ts";
 import type { CallStats } from "../measure/calls/call-stats.ts";
 import type { Finding } from "../measure/findings/finding.ts";
@@ -35,6 +36,10 @@ export interface InjectedFault {
   readonly isCommand?: true;
   /** Present for a shift, which reports list apart from the faults. */
   readonly isMitigation?: true;
+  /** Present for an operation, such as a drain. */
+  readonly operation?: OperationResult;
+  /** Present for a stop or a restart that an operation has made. */
+  readonly isOfOperation?: true;
   /** Present if Azimuth did not inject the fault. */
   readonly outside?: OutsideEffects;
 }

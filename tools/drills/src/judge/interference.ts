@@ -71,6 +71,7 @@ function weakens(fault: LoggedFault, step: LoggedFault): boolean {
 }
 
 export function describeUnplanned(found: LoggedFault | undefined): string | undefined {
+  if (found?.operation) return `Someone else began an operation that is not part of the drill: ${found.fault}.`;
   return found && `Someone else injected a fault that is not part of the drill: ${found.fault}.`;
 }
 

@@ -31,10 +31,10 @@ export function judgePhases(
 
 function stepsOf({ faults, observed }: History): readonly PhaseStep[] {
   return [
-    ...faults.map(({ fault, began, ended, until, outside }) => ({
+    ...faults.map(({ fault, began, ended, until, outside, operation }) => ({
       description: fault,
       began,
-      ended: outside === undefined ? until : outside.hasEnded ? ended : null,
+      ended: operation ? ended : outside === undefined ? until : outside.hasEnded ? ended : null,
     })),
     ...(observed?.nodeSteps ?? []).map(({ description, began }) => ({ description, began, ended: null })),
   ];

@@ -197,6 +197,7 @@ function countAffectedRequests(
   const { spec, instances = [] } = fault;
   const concernsAll =
     spec.kind === "command" ||
+    spec.kind === "node" ||
     spec.kind === "shift" ||
     instances.some((name) => reach?.used.includes(serviceNameOf(name) ?? ""));
   return requests.filter(

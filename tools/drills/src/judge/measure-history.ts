@@ -46,7 +46,12 @@ export function withMeasures(
 function recordOf({ drill, times, faults, observed }: History, calls: readonly Call[]): RunRecord {
   const { requests, partitions, events, ranges, nodeSteps = [] } = observed ?? {};
   const { rate, tracksStaleness } = profileOf(drill.load);
-  const spans = faults.map(({ fault, began, ended }) => ({ description: fault, isFault: true, began, ended }));
+  const spans = faults.map(({ fault, operation, began, ended }) => ({
+    description: fault,
+    isFault: !operation,
+    began,
+    ended,
+  }));
   const steps = [...spans, ...nodeSteps].sort((one, other) => one.began - other.began);
   const knowsItems = ranges !== undefined && requests?.some(({ items }) => items.length > 0) === true;
   return {

@@ -14,12 +14,13 @@ export function findUntestedFaults(
 ): readonly string[] {
   // An action of a template gives one fault for each of its tables or operations, and an application may use only some.
   const testedActions = new Set(faults.flatMap(({ action }, at) => (touched[at] === 0 ? [] : (action ?? []))));
-  return faults.flatMap(({ fault, action, isOptional, outside }, at) => {
+  return faults.flatMap(({ fault, action, isOptional, outside, operation }, at) => {
     if (touched[at] !== 0 || outside !== undefined) return [];
     if (isOptional === true || (action !== undefined && testedActions.has(action))) {
       tolerate("optional-fault", fault);
       return [];
     }
+    if (operation !== undefined) return [`no request arrived during the operation "${fault}"`];
     return [`the fault "${fault}"${action === undefined ? "" : ` of the action ${action}`} affected no request`];
   });
 }

@@ -10,7 +10,7 @@ import { namesProgram } from "@azimuth/zonal-service/instances/placement.ts";
 import type { LoggedFault } from "../evidence/logged-fault.ts";
 import { tableKey } from "../evidence/traffic/table-definitions.ts";
 import { writing } from "../evidence/traffic/traffic.ts";
-import { isCatalogFault } from "../spec/drill.ts";
+import { isCatalogFault, isInstanceFault } from "../spec/drill.ts";
 import { beforeFaultMs } from "../spec/thresholds.ts";
 
 export interface EffectEvidence {
@@ -28,7 +28,7 @@ export function countTouched(fault: LoggedFault, evidence: EffectEvidence): numb
   const { spec, processes, instances = [], began, until } = fault;
   if (!isCatalogFault(spec)) {
     const isAffected = (request: RequestRecord): boolean => request.ended >= began && request.began <= until;
-    return spec.kind === "command" ? evidence.requests.filter(isAffected).length : 0;
+    return isInstanceFault(spec) ? 0 : evidence.requests.filter(isAffected).length;
   }
   if (instances.length > 0 && (spec.kind === "shift" || namesProgram(spec.target, instances))) return 0;
   const stopsRouter =

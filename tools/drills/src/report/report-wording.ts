@@ -51,13 +51,29 @@ export function trafficTitle({ users }: DrillVerdict): string {
 
 /** Returns the titles and the members of the two lists of what was injected. */
 export function faultLists({ faults }: DrillVerdict): readonly (readonly [string, readonly InjectedFault[]])[] {
+  const isOperation = ({ operation, isOfOperation }: InjectedFault) => (operation ?? isOfOperation) !== undefined;
   return [
-    ["Faults", faults.filter(({ isMitigation }) => !isMitigation)],
+    ["Faults", faults.filter((each) => !each.isMitigation && !isOperation(each))],
+    ["Operations", faults.filter(isOperation)],
     ["Mitigations", faults.filter(({ isMitigation }) => isMitigation)],
   ];
 }
 
-export function touchedText({ touched, exposed, isCommand, outside, began, ended }: InjectedFault): string {
+export function touchedText(fault: InjectedFault): string {
+  const { operation, began, ended } = fault;
+  if (operation === undefined) return exposureText(fault);
+  const { state, reason, waits } = operation;
+  const end = state === "finished" ? "finished" : state === "refused" ? "was refused" : "had not finished";
+  const waitedMs = waits.reduce((sum, wait) => sum + wait.ended - wait.began, 0);
+  const causeOf = (sentence: string | undefined): string => (sentence ? ` (${sentence.replace(/\.$/, "")})` : "");
+  return [
+    `${end} after ${durationText(ended - began)}${state === "waiting" ? "" : causeOf(reason)}`,
+    ...waits.slice(0, 1).map((first) => `waited for ${durationText(waitedMs)}${causeOf(first.reason)}`),
+    ...(state === "refused" ? [] : [exposureText(fault)]),
+  ].join("; ");
+}
+
+function exposureText({ touched, exposed, isCommand, outside, began, ended }: InjectedFault): string {
   if (touched === null) return "not checked";
   if (outside?.cause === "endpoint" && outside.failed === 0 && outside.outageMs > 0) {
     return `outage of ${durationText(outside.outageMs)}, in which no call reached a router`;

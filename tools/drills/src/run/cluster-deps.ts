@@ -13,10 +13,20 @@ import { collectStatus, type Sources } from "@azimuth/operator/collect-status.ts
 import { failure, type FetchJson, type HttpReply } from "@azimuth/operator/http.ts";
 import { listAt, numberAt, stringAt, textsAt } from "@azimuth/operator/json-fields.ts";
 import type { OutsideFaults } from "@azimuth/faults/outside-fault.ts";
+import { listCopies, requestNodeAction } from "@azimuth/operator/node-actions.ts";
+import { timelineOfConsole } from "@azimuth/operator/operations/operation-timeline.ts";
 import type { RecordedArrivals, ReplicationReport } from "@azimuth/operator/replication-report.ts";
 import type { RecordedRequests } from "@azimuth/operator/request-record.ts";
 import { endFaults, listFaults, sendFault } from "@azimuth/operator/send-fault.ts";
 import type { Service } from "@azimuth/operator/signed-client.ts";
+import { performStop } from "@azimuth/operator/stops/perform-stop.ts";
+import { stoppableCluster } from "@azimuth/operator/stops/stoppable-cluster.ts";
+import {
+  operationAccess,
+  processesOf,
+  removedNodes,
+  type OperationApi,
+} from "@azimuth/runs/cluster/operation-access.ts";
 import { sleep } from "@azimuth/harness/sleep.ts";
 import { collectUsage } from "../evidence/consumed-capacity.ts";
 import type { RegionAccess, RegionLayout } from "../evidence/region-access.ts";
@@ -33,6 +43,7 @@ export interface OutsideDeps {
   readonly readCpu?: DrillDeps["readCpu"];
   readonly onUnanswered?: DrillDeps["onUnanswered"];
   readonly listOutsideFaults?: DrillDeps["listOutsideFaults"];
+  readonly timeline?: DrillDeps["timeline"];
 }
 
 export type ReachableCluster = Omit<Sources, "timeoutMs"> & Pick<RecordSources, "omitsLongPages">;
@@ -44,7 +55,7 @@ const startMsMax = 60_000;
 const pollMs = 200;
 
 /** The cluster's admin operations, with their raw HTTP responses. */
-interface ClusterApi {
+interface ClusterApi extends OperationApi {
   status(): Promise<ClusterStatus>;
   fault(spec: FaultSpec, lease: Claim["lease"]): Promise<HttpReply>;
   faults(): Promise<HttpReply>;
@@ -68,8 +79,13 @@ export function adminDepsOfCluster(outside: OutsideDeps, cluster: ReachableClust
   const faultDeps = { fetchJson, status };
   const faultSources = { ...cluster, timeoutMs: actionTimeoutMs };
   const recordSources = { ...cluster, timeoutMs: readTimeoutMs };
+  const nodeSources = () => ({ nodes: cluster.nodes, healthTimeoutMs: statusTimeoutMs, timeoutMs: actionTimeoutMs });
   return depsBy(outside, {
     status,
+    listNodes: () => listCopies(fetchJson, nodeSources()),
+    requestNodeAction: (name, action, force) => requestNodeAction(fetchJson, nodeSources(), { name, action, force }),
+    stop: (request) =>
+      performStop(stoppableCluster({ ...faultDeps, clock }, { ...cluster, timeoutMs: actionTimeoutMs }), request),
     fault: (spec, lease) => sendFault(faultDeps, faultSources, spec, lease),
     faults: () => listFaults(faultDeps, { ...cluster, timeoutMs: statusTimeoutMs }),
     listEndedFaults: () => collectEndedFaults(outside, cluster.agents),
@@ -87,9 +103,9 @@ export function adminDepsOfCluster(outside: OutsideDeps, cluster: ReachableClust
 
 /** Returns dependencies that go through the console at http://host:port, as a cluster in containers requires. */
 export function depsOfConsole(outside: OutsideDeps, console: string, service: Service): ClusterDeps {
-  const callApi = async (path: string, body?: object): Promise<HttpReply> => {
+  const callApi = async (path: string, body?: object, timeoutMs = actionTimeoutMs): Promise<HttpReply> => {
     const method = body === undefined ? "GET" : "POST";
-    const reply = await outside.fetchJson(`${console}/api/${path}`, { method, body, timeoutMs: actionTimeoutMs });
+    const reply = await outside.fetchJson(`${console}/api/${path}`, { method, body, timeoutMs });
     return reply.kind === "reply" ? reply : failure(502, `The console does not respond: ${reply.reason}.`);
   };
   const listOutsideFaults = async (): Promise<OutsideFaults | undefined> => {
@@ -99,11 +115,14 @@ export function depsOfConsole(outside: OutsideDeps, console: string, service: Se
     return numberAt(body, "now") === null ? undefined : (body as OutsideFaults);
   };
   const admin = depsBy(
-    { ...outside, listOutsideFaults },
+    { ...outside, listOutsideFaults, timeline: timelineOfConsole(outside.fetchJson, console) },
     {
       status: async () => (await callApi("status")).body as ClusterStatus,
       fault: (spec, lease) => callApi(lease === undefined ? "faults" : "claim/faults", serializeFault(spec)),
       faults: () => callApi("faults"),
+      listNodes: () => callApi("nodes"),
+      requestNodeAction: (name, action, force) => callApi("nodes", { name, action, force }),
+      stop: (request) => callApi("planned-stop", request, 3 * actionTimeoutMs),
       listEndedFaults: () => readEndedFaults(outside, `${console}/api`, actionTimeoutMs),
       heal: () => callApi("heal", {}),
       keepRequests: async (forMs) => injectedIn(await callApi("record", { forMs })).problems,
@@ -157,6 +176,7 @@ function depsBy(outside: OutsideDeps, api: ClusterApi): AdminDeps {
     regions,
     listEndedFaults,
     readStatus: api.status,
+    operations: operationAccess(api),
     async inject(spec, lease) {
       const { faults, problems } = injectedIn(await api.fault(spec, lease));
       const hasBegun = faults.length > 0 || problems.length === 0;
@@ -170,20 +190,18 @@ function depsBy(outside: OutsideDeps, api: ClusterApi): AdminDeps {
 
 /**
  * Waits until every node and router responds, so that start-up time does not count as recovery time. Returns a message
- * for each process that is still down at the timeout. It does not wait for a process that an outside fault keeps down.
+ * for each process that is still down at the timeout. It does not wait for a process that an outside fault keeps down,
+ * nor for a node that has been removed.
  */
-async function untilRunning(
-  { clock, listOutsideFaults }: OutsideDeps,
-  { status }: Pick<ClusterApi, "status">,
-): Promise<readonly string[]> {
+async function untilRunning({ clock, listOutsideFaults }: OutsideDeps, api: ClusterApi): Promise<readonly string[]> {
   const giveUpAt = clock.now() + startMsMax;
   for (;;) {
-    const { nodes = [], routers = [], regions = [] } = await status();
+    const status = await api.status();
     const { faults = [] } = (await listOutsideFaults?.()) ?? {};
     const gone = faults.filter(({ ended }) => ended === null).flatMap(({ processes }) => processes);
-    const missing = [...nodes, ...regions.slice(1).flatMap((region) => region.nodes), ...routers].filter(
-      ({ name, state }) => state !== "running" && !gone.includes(name),
-    );
+    const down = processesOf(status).filter(({ name, state }) => state !== "running" && !gone.includes(name));
+    const removed = down.length === 0 ? [] : await removedNodes(api, status);
+    const missing = down.filter(({ name }) => !removed.includes(name));
     if (missing.length === 0) return [];
     if (clock.now() >= giveUpAt) return missing.map(({ name, state }) => `${name} has not restarted: it is ${state}.`);
     await sleep(clock, pollMs);

@@ -7,7 +7,9 @@ import type { EndedFault } from "@azimuth/operator/agent-commands.ts";
 import type { TableOrIndexUsage } from "@azimuth/operator/capacity-report.ts";
 import type { Claim, SendClaim } from "@azimuth/operator/agents/claim.ts";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
+import type { OperationTimeline } from "@azimuth/operator/operations/operation-timeline.ts";
 import type { RecordedRequests } from "@azimuth/operator/request-record.ts";
+import type { OperationAccess } from "@azimuth/runs/cluster/operation-access.ts";
 import type { ServiceDeps } from "@azimuth/runs/loads/service-client.ts";
 import type { OpenDeployment } from "@azimuth/zonal-service/deployment.ts";
 import type { CpuTimes } from "@azimuth/zonal-service/machine-load.ts";
@@ -60,7 +62,11 @@ export interface DrillDeps extends ServiceDeps {
   readonly readStatus?: (() => Promise<ClusterStatus>) | undefined;
   /** Returns the cluster's events since a time, or undefined if some are missing. */
   readonly readEvents?: ((since: number) => Promise<readonly ClusterEvent[] | undefined>) | undefined;
-  /** Present on a temporary cluster, whose nodes a drill may change for ever. */
+  /** The means of operations, which work on any cluster. */
+  readonly operations?: OperationAccess | undefined;
+  /** The console's record of operations. Absent where a drill takes no notice of those that others begin. */
+  readonly timeline?: OperationTimeline | undefined;
+  /** Present if the drill's process can start and end the processes of nodes, as on a local cluster. */
   readonly nodes?: NodeChanges | undefined;
   /** True if the cluster's data is deleted after the drill, so that a load can harm no table. */
   readonly discardsData?: boolean | undefined;
@@ -103,7 +109,8 @@ export interface ScriptRun {
 export interface NodeChanges {
   /** Returns the name of the new node. */
   add(zone: string): Promise<string>;
-  drain(names: readonly string[]): Promise<void>;
+  /** Ends the process of a node that has been removed from the cluster map. */
+  discard(name: string): Promise<void>;
   lose(names: readonly string[]): Promise<void>;
 }
 

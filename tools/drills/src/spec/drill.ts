@@ -4,7 +4,7 @@ import { definitionOf, describeFault } from "@azimuth/faults/fault-names.ts";
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import type { CommandLine } from "@azimuth/harness/programs/program.ts";
 import type { ClusterSpec } from "@azimuth/runs/cluster/cluster-settings.ts";
-import type { NodeStep } from "@azimuth/runs/cluster/node-steps.ts";
+import { describeNodeStep, type NodeChange, type PlannedStart } from "@azimuth/runs/cluster/node-steps.ts";
 import type { LoadSpec } from "@azimuth/runs/loads/load-spec.ts";
 import type { MeasureName } from "@azimuth/runs/measures/all-measures.ts";
 import type { Bound } from "@azimuth/runs/measures/bounds.ts";
@@ -50,8 +50,6 @@ export interface Drill {
   /** How long the steady state is measured before the first step. */
   readonly steadyMs: number;
   readonly steps: readonly DrillStep[];
-  /** The steps that add, drain or lose nodes. */
-  readonly nodeSteps?: readonly NodeStep[] | undefined;
   /** The random faults, and the faults of a script's clients. */
   readonly simulatedSteps?: readonly SimulatedStep[] | undefined;
   /** How long the traffic is watched after the last fault has ended. */
@@ -89,7 +87,7 @@ export interface Drill {
 
 /** One alternative of a comparison. It takes from the drill what it does not have itself. */
 export interface Variant extends Partial<
-  Pick<Drill, "env" | "load" | "run" | "service" | "traffic" | "steps" | "nodeSteps" | "simulatedSteps" | "cluster">
+  Pick<Drill, "env" | "load" | "run" | "service" | "traffic" | "steps" | "simulatedSteps" | "cluster">
 > {
   readonly name: string;
   /** Its value of each of the drill's `varied` fields, as written in the file. */
@@ -114,7 +112,7 @@ export interface CommandFault {
   readonly forMs?: number;
 }
 
-export type StepFault = FaultSpec | ServiceFault | CommandFault;
+export type StepFault = FaultSpec | ServiceFault | CommandFault | NodeChange;
 
 export interface DrillStep {
   /** The start, counted from the end of the steady state. If undefined, the step follows the previous one. */
@@ -191,13 +189,18 @@ export type ResilienceAssertion =
   | { readonly kind: "timeout" | "backlog"; readonly msMax: number };
 
 /** Whether the drill consists of runs on clusters of their own, whose results are compared. */
-export function isComparison({ variants, repeat, cluster, nodeSteps, simulatedSteps }: Drill): boolean {
-  return (variants ?? repeat ?? cluster ?? nodeSteps ?? simulatedSteps) !== undefined;
+export function isComparison(drill: Drill): boolean {
+  return (drill.variants ?? drill.repeat ?? drill.simulatedSteps) !== undefined || hasOwnCluster(drill);
 }
 
-/** Whether the drill configures or changes its cluster, which then consists of separate processes. */
-export function hasOwnCluster({ cluster, nodeSteps }: Drill): boolean {
-  return (cluster ?? nodeSteps) !== undefined;
+/** Whether the drill configures its cluster or destroys a node. The cluster then consists of separate processes. */
+export function hasOwnCluster(drill: Drill): boolean {
+  return drill.cluster !== undefined || nodeChangesIn(drill).some(({ change }) => change === "lose");
+}
+
+/** Returns the `node` steps. */
+export function nodeChangesIn({ steps }: Pick<Drill, "steps">): readonly NodeChange[] {
+  return steps.map(({ fault }) => fault).filter((fault) => fault.kind === "node");
 }
 
 /** Returns the variants. A drill that is only repeated has one, of its own name. */
@@ -207,7 +210,7 @@ export function variantsOf(drill: Drill): readonly Variant[] {
 
 /** Returns the drill of a single run of the variant. */
 export function drillOfVariant({ variants, repeat: _repeat, ...drill }: Drill, variant: Variant): Drill {
-  const { name, env, load, run, service, traffic, cluster, nodeSteps, simulatedSteps, steps = drill.steps } = variant;
+  const { name, env, load, run, service, traffic, cluster, simulatedSteps, steps = drill.steps } = variant;
   const applies = (assertion: Assertion): boolean =>
     !isBound(assertion) || appliesTo(assertion, drill.varied ?? ["variant"], variant.values ?? [name]);
   return {
@@ -218,7 +221,6 @@ export function drillOfVariant({ variants, repeat: _repeat, ...drill }: Drill, v
     ...(service && { service }),
     ...(traffic && { traffic }),
     ...(cluster && { cluster }),
-    ...(nodeSteps && { nodeSteps }),
     ...(variant.steps && (drill.simulatedSteps ?? simulatedSteps) && { simulatedSteps }),
     assertions: drill.assertions.filter(applies),
     ...(drill.serviceAssertions && { serviceAssertions: drill.serviceAssertions.filter(applies) }),
@@ -259,12 +261,18 @@ export function isCustomAssertion({ kind }: Assertion): boolean {
 
 /** Whether the fault is one of the catalog, which a cluster can inject. */
 export function isCatalogFault(fault: StepFault): fault is FaultSpec {
-  return !isServiceFault(fault) && fault.kind !== "command";
+  return isInstanceFault(fault) && !isServiceFault(fault);
+}
+
+/** Whether Azimuth injects the fault, into the cluster or into a service. */
+export function isInstanceFault(fault: StepFault): fault is FaultSpec | ServiceFault {
+  return fault.kind !== "command" && fault.kind !== "node";
 }
 
 /** Returns one sentence without its full stop, such as "az-2 is killed". */
 export function describeStepFault(fault: StepFault): string {
   if (fault.kind === "command") return `\`${fault.command}\` is applied`;
+  if (fault.kind === "node") return describeNodeStep(fault);
   if (!isServiceFault(fault)) return describeFault(fault);
   const { kind, target } = fault;
   return {
@@ -275,7 +283,7 @@ export function describeStepFault(fault: StepFault): string {
   }[kind];
 }
 
-/** Returns when the last fault ends, counted from the end of the steady state. Restarts count as instant. */
+/** Returns when the last fault ends, counted from the end of the steady state. Operations count as instant. */
 export function lastEndMs(steps: readonly DrillStep[]): number {
   let [last, before] = [0, 0];
   for (const { atMs = before, fault } of steps) {
@@ -297,12 +305,15 @@ interface UntimedStep {
 /** Gives each step of a simulation its start and its end. */
 export function withStartTimes<Step extends UntimedStep>(
   steps: readonly Step[],
-): readonly (Step & { readonly atMs: number; readonly endMs: number })[] {
-  let endMs = 0;
+): readonly (Step & PlannedStart & { readonly endMs: number })[] {
+  let [endMs, nodeSteps] = [0, 0];
+  let awaited: number | undefined;
   return steps.map((step) => {
     const { atMs = endMs, fault } = step;
     endMs = atMs + (fault?.kind === "restart" ? restartStepMs : (fault?.forMs ?? step.forMs ?? 0));
-    return { ...step, atMs, endMs };
+    const follows = step.atMs === undefined && fault !== undefined ? awaited : undefined;
+    awaited = fault?.kind === "node" ? nodeSteps++ : follows;
+    return { ...step, atMs, endMs, ...(follows !== undefined && { follows }) };
   });
 }
 

@@ -30,7 +30,7 @@ import {
   userRequestsMax,
   type ServiceSpec,
 } from "@azimuth/zonal-service/spec.ts";
-import { isUserAssertion, lastEndMs, type Assertion, type Drill, type DrillStep } from "./drill.ts";
+import { isInstanceFault, isUserAssertion, lastEndMs, type Assertion, type Drill, type DrillStep } from "./drill.ts";
 import { isClusterName } from "./file/services-fields.ts";
 
 /** The defaults leave room for the load balancer, which needs up to three seconds to remove a dead instance. */
@@ -70,7 +70,7 @@ export function allowingFor(failoverMs: number, assertion: Assertion): Assertion
 /** With `services`, `instance-2` means an instance of the service that gets the traffic. */
 function withInstanceName(step: DrillStep, service: ServiceSpec | undefined): DrillStep {
   const { fault } = step;
-  if (service?.name === undefined || fault.kind === "command" || fault.target === undefined) return step;
+  if (service?.name === undefined || !isInstanceFault(fault) || fault.target === undefined) return step;
   const target =
     fault.kind === "shift" && /^az-\d$/.test(fault.target)
       ? zoneOf(service, fault.target)
@@ -90,7 +90,7 @@ export function failoverMsOf({ service, steps }: Pick<Drill, "service" | "steps"
     : Math.max(
         0,
         ...placementsOf(service)
-          .filter((instance) => steps.some(({ fault }) => fault.kind !== "command" && startsFailover(fault, instance)))
+          .filter((instance) => steps.some(({ fault }) => isInstanceFault(fault) && startsFailover(fault, instance)))
           .map(({ name }) => programOf(service, name).failoverMs ?? 0),
       );
 }
@@ -166,6 +166,7 @@ function findStepProblem({ service }: Drill, { fault, replaces }: DrillStep): st
   if (replaces === true && !hasInstances(service)) {
     return '"replace" needs a service that the drill starts: give "service.run" or --service.';
   }
+  if (fault.kind === "node") return undefined;
   const placements = service === undefined ? [] : placementsOf(service);
   const { target = "" } = fault;
   const isUnknown = /^[\w.@-]+$/.test(target) && !isClusterName(target) && instancesIn(placements, target).length === 0;

@@ -26,7 +26,6 @@ export function scaleTime(drill: Drill, factor: number): Drill {
       atMs: step.atMs === undefined ? undefined : scale(step.atMs),
       fault: scaleFault(step.fault),
     })),
-    ...(drill.nodeSteps && { nodeSteps: drill.nodeSteps.map((step) => ({ ...step, atMs: scale(step.atMs) })) }),
     assertions: drill.assertions.map(scaleAssertion),
     ...(drill.serviceAssertions && { serviceAssertions: drill.serviceAssertions.map(scaleAssertion) }),
   };

@@ -5,7 +5,7 @@ import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import { isEligible, isReplicationFault, isResponseFault } from "@azimuth/faults/fault-names.ts";
 import { planRegion, zoneNames } from "@azimuth/model/topology.ts";
 import type { ClusterSettings } from "@azimuth/runs/cluster/cluster-settings.ts";
-import type { NodeStep } from "@azimuth/runs/cluster/node-steps.ts";
+import { affectsRouters, type NodeStep } from "@azimuth/runs/cluster/node-steps.ts";
 import { profileOf } from "@azimuth/runs/loads/all-loads.ts";
 import { clientName, type SimulatedStep } from "@azimuth/runs/script/client-steps.ts";
 import { ExperimentError, needsRealCluster } from "./experiment-error.ts";
@@ -80,10 +80,12 @@ export function checkTargets(
       throw new ExperimentError(`the fault ${fault.kind} does not apply to ${fault.target}`);
     }
   }
-  for (const { change, target } of nodeSteps) {
+  for (const step of nodeSteps) {
+    const { change, target } = step;
     const kind = target === undefined ? "zone" : kindOf(target);
     if (change === "add" && kind !== "zone") throw new ExperimentError(`a node is added to a zone, not to ${target}`);
-    if (kind === "request-router") throw new ExperimentError(`"node: ${change}" does not apply to ${target}`);
+    if (kind === "request-router" && !affectsRouters(step))
+      throw new ExperimentError(`"node: ${change}" does not apply to ${target}`);
   }
 }
 
@@ -105,5 +107,5 @@ export function checkSimulatedStep(point: Pick<Point, "cluster" | "load" | "node
 
 /** Counts the nodes, including those that steps add. */
 export function nodeCountOf({ zones, nodesPerZone }: ClusterSettings, nodeSteps: readonly NodeStep[]): number {
-  return nodeSteps.reduce((sum, { change, count }) => sum + (change === "add" ? count : 0), zones * nodesPerZone);
+  return nodeSteps.reduce((sum, { change, count = 1 }) => sum + (change === "add" ? count : 0), zones * nodesPerZone);
 }

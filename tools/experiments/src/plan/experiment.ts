@@ -3,7 +3,7 @@
 import type { Assertion, Drill } from "@azimuth/drills/spec/drill.ts";
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import type { ClusterSettings } from "@azimuth/runs/cluster/cluster-settings.ts";
-import type { NodeStep } from "@azimuth/runs/cluster/node-steps.ts";
+import type { NodeStep, PlannedStart } from "@azimuth/runs/cluster/node-steps.ts";
 import type { LoadSpec } from "@azimuth/runs/loads/load-spec.ts";
 import type { MeasureName } from "@azimuth/runs/measures/all-measures.ts";
 import type { SimulatedStep } from "@azimuth/runs/script/client-steps.ts";
@@ -37,14 +37,15 @@ export interface Point extends AnyPoint {
   readonly nodeSteps: readonly NodeStep[];
   readonly simulatedSteps?: readonly SimulatedStep[] | undefined;
   readonly steadyMs: number;
-  /** The duration of the load: the steady state, the steps and the recovery. */
+  /** The duration of the load: the steady state, the steps and the recovery. Operations extend it. */
   readonly durationMs: number;
+  /** The time for which the load continues after an operation. It is absent if there is none. */
+  readonly recoveryMs?: number;
   readonly assertions: readonly Assertion[];
   readonly ignore?: Drill["ignore"];
 }
 
-export interface ClusterStep {
-  readonly atMs: number;
+export interface ClusterStep extends PlannedStart {
   readonly fault: FaultSpec;
   readonly isOptional?: boolean;
 }

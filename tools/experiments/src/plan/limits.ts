@@ -122,7 +122,7 @@ function healingOf(point: Point): { readonly bytes: number; readonly ms: number 
         kind === "wipe" || (["kill", "stop", "pause", "cut"].includes(kind) && forMs > failureTimeout),
     );
   const added = nodeCountOf(cluster, nodeSteps) - zones * nodesPerZone;
-  const removed = [...lasting, ...nodeSteps.filter(({ change }) => change !== "add")].reduce(
+  const removed = [...lasting, ...nodeSteps.filter(({ change }) => change === "drain" || change === "lose")].reduce(
     (sum, { target }) => sum + countOf(target),
     0,
   );

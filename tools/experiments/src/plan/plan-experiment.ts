@@ -1,6 +1,7 @@
 // Turns a drill into an experiment for `azimuth simulate`. Everything that makes it impossible or too large is found
 // here, before the first run.
 import { canSimulate } from "@azimuth/drills/judge/judge-record.ts";
+import type { PlannedStart } from "@azimuth/runs/cluster/node-steps.ts";
 import { profileOf, usesGlobalTable } from "@azimuth/runs/loads/all-loads.ts";
 import { repeatDefault } from "@azimuth/runs/sweep/plan-runs.ts";
 import {
@@ -35,16 +36,20 @@ export function planExperiment(drill: Drill): Experiment {
 function planPoint(drill: Drill, values: readonly string[]): Point {
   refuseRealParts(drill);
   if (drill.consistency !== undefined) throw new ExperimentError('the "consistency" of reads belongs in "load"');
-  const { load, steadyMs, recoveryMs, assertions, ignore, nodeSteps = [], simulatedSteps } = drill;
+  const { load, steadyMs, recoveryMs, assertions, ignore, simulatedSteps } = drill;
   const cluster = settingsOf(drill.cluster);
   const steps = withStartTimes(
     drill.steps.filter((step) => !step.needsInstances).flatMap((step) => inOneRegion(step) ?? []),
   );
-  const faults = steps.map((step) => ({
-    atMs: step.atMs,
-    fault: simulatedFault(step, load),
-    ...(step.isOptional === true && { isOptional: true }),
-  }));
+  const startOf = ({ atMs, follows }: PlannedStart) => ({ atMs, ...(follows !== undefined && { follows }) });
+  const nodeSteps = steps.flatMap((step) => (step.fault.kind === "node" ? { ...step.fault, ...startOf(step) } : []));
+  const faults = steps
+    .filter(({ fault }) => fault.kind !== "node")
+    .map((step) => ({
+      ...startOf(step),
+      fault: simulatedFault(step, load),
+      ...(step.isOptional === true && { isOptional: true }),
+    }));
   checkTargets(
     { cluster, load },
     faults.map(({ fault }) => fault),
@@ -54,7 +59,6 @@ function planPoint(drill: Drill, values: readonly string[]): Point {
   const stepsMs = Math.max(
     0,
     ...steps.map(({ endMs }) => endMs),
-    ...nodeSteps.map(({ atMs }) => atMs),
     ...(simulatedSteps ?? []).map(({ atMs, forMs }) => atMs + forMs),
   );
   const durationMs = steadyMs + stepsMs + recoveryMs;
@@ -74,6 +78,7 @@ function planPoint(drill: Drill, values: readonly string[]): Point {
     ...(simulatedSteps && { simulatedSteps }),
     steadyMs,
     durationMs,
+    ...(nodeSteps.some(({ change }) => change !== "lose") && { recoveryMs }),
     assertions,
     ignore,
   };

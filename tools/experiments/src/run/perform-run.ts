@@ -93,15 +93,20 @@ async function runLoad(run: Run, hooks: RunHooks): Promise<SimulatedRun> {
     }
   };
   const hasSteps = point.faults.length + point.nodeSteps.length + (point.simulatedSteps?.length ?? 0) > 0;
-  const [measuredFrom, loadEnded] = [began + (hasSteps ? point.steadyMs : 0), began + point.durationMs];
+  const [measuredFrom, plannedEnd] = [began + (hasSteps ? point.steadyMs : 0), began + point.durationMs];
+  const { recoveryMs } = point;
   const stopWatching = startWatching(cluster, steps);
   logs?.read();
-  load?.start(point.durationMs);
+  load?.start(recoveryMs === undefined ? point.durationMs : undefined);
   await advanceWhile(() => true, measuredFrom);
   machines.takeUsage();
   steps.start(point);
   await world.advance(measuredFrom);
+  if (recoveryMs !== undefined) await advanceWhile(() => steps.isOperating, Infinity);
+  const loadEnded =
+    recoveryMs === undefined ? plannedEnd : Math.max(plannedEnd, steps.lastEnd + recoveryMs, world.now());
   await advanceWhile(() => true, loadEnded);
+  if (recoveryMs !== undefined) void load?.stop();
   const usage = machines.takeUsage();
   steps.stop();
   const isHealing = watch.followHealing(() => world.now(), { hasNodeSteps: point.nodeSteps.length > 0 });

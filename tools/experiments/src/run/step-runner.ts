@@ -1,23 +1,27 @@
-// Performs the steps of a run at their virtual times: the faults of the catalog, and the changes of nodes. A target
-// such as a leader is resolved when its step begins.
-import { nodeActionCommand } from "@azimuth/cluster/control/commands.ts";
+// Performs the steps of a run at their virtual times: the faults of the catalog, and the `node` steps. A target
+// such as a leader is resolved when its step begins. A step that follows an operation begins when that has finished.
+import { withStartTimes } from "@azimuth/drills/spec/drill.ts";
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import { describeFault, isNetworkFault, isRequestFault } from "@azimuth/faults/fault-names.ts";
 import { isChosenTarget, otherSideOf, resolveSides, type ResolvedSides } from "@azimuth/faults/targets.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
-import { nextNodeName, zoneNames } from "@azimuth/model/topology.ts";
+import { zoneNames } from "@azimuth/model/topology.ts";
+import { describeProgress, type OperationKind } from "@azimuth/operator/operations/operation.ts";
 import type { ClusterView } from "@azimuth/runs/cluster/cluster-view.ts";
 import type { ClusterWatch } from "@azimuth/runs/cluster/cluster-watch.ts";
-import { describeNodeStep, zonesOfNewNodes, type NodeStep } from "@azimuth/runs/cluster/node-steps.ts";
+import { describeNodeStep, targetsOf, type NodeStep } from "@azimuth/runs/cluster/node-steps.ts";
+import { performOperation } from "@azimuth/runs/cluster/perform-operation.ts";
 import type { StepSpan } from "@azimuth/runs/record/run-record.ts";
 import { awaitedCalls, describeClientStep, type ClientStep } from "@azimuth/runs/script/client-steps.ts";
 import { DrillFaults } from "@azimuth/simulation/faults/drill-faults.ts";
+import type { Interrupt } from "@azimuth/simulation/world/stoppable-world.ts";
 import type { ClusterStep, Point } from "../plan/experiment.ts";
 import type { FaultStep } from "../plan/random-faults.ts";
 import type { ClientSpan } from "../script/client-faults.ts";
 import type { FaultEvidence } from "./fault-evidence.ts";
 import { viewOf } from "./inspect-groups.ts";
 import type { SimulatedCluster } from "./simulated-cluster.ts";
+import { simulatedOperations } from "./simulated-operations.ts";
 
 export class StepRunner {
   /** A sentence for each step that could not be performed. */
@@ -35,6 +39,11 @@ export class StepRunner {
   readonly #begunFaults: ClusterStep[] = [];
   #clientSteps: readonly ClientStep[] = [];
   #began = 0;
+  /** The `node` steps that are scheduled or in progress. */
+  readonly #operating = new Set<NodeStep>();
+  readonly #undoneAtByNode = new Map<string, number>();
+  /** The time at which the last of the steps that have been scheduled ends, as far as that is known. */
+  lastEnd = 0;
 
   constructor(cluster: SimulatedCluster, watch: ClusterWatch, evidence: FaultEvidence, random: Random) {
     this.#cluster = cluster;
@@ -47,6 +56,10 @@ export class StepRunner {
   /** The steps that have taken effect, in the order of their beginnings. */
   get spans(): readonly (StepSpan | ClientSpan)[] {
     return [...this.#spans, ...this.#clientSpans].toSorted((one, other) => one.began - other.began);
+  }
+
+  get isOperating(): boolean {
+    return this.#operating.size > 0;
   }
 
   get #clientSpans(): readonly ClientSpan[] {
@@ -71,15 +84,52 @@ export class StepRunner {
   }
 
   /** Schedules the steps from now on. Random ones must have been drawn. */
-  start({ faults, nodeSteps, simulatedSteps = [] }: Point): void {
+  start(point: Point): void {
+    const { simulatedSteps = [] } = point;
     const { world, script } = this.#cluster;
     this.#began = world.now();
     this.#clientSteps = simulatedSteps.filter((step) => step.kind !== "random");
-    // A step that begins as another ends must find the cluster healed, so it comes last in that instant.
-    const schedule = (atMs: number, perform: () => void): void => void world.wake(atMs, () => world.wake(0, perform));
-    for (const step of nodeSteps) schedule(step.atMs, () => this.#changeNodes(step));
-    for (const step of faults) schedule(step.atMs, () => this.#beginFault(step));
-    for (const step of this.#clientSteps) schedule(step.atMs, () => script?.faults.begin(step));
+    this.#scheduleFollowers(point, undefined);
+    for (const step of this.#clientSteps) this.#schedule(step.atMs, () => script?.faults.begin(step));
+  }
+
+  /** Schedules the steps that follow the `node` step that has just ended, or without one those that follow none. */
+  #scheduleFollowers(point: Point, position: number | undefined): void {
+    const { world } = this.#cluster;
+    const { atMs: fromMs = 0, forMs = 0 } = point.nodeSteps[position ?? -1] ?? {};
+    const delayOf = ({ atMs }: NodeStep | ClusterStep): number => atMs - fromMs - forMs;
+    for (const [own, step] of point.nodeSteps.entries()) {
+      if (step.follows !== position) continue;
+      this.#operating.add(step);
+      this.#schedule(delayOf(step), () =>
+        this.#changeNodes(step, (hasFinished) => {
+          this.lastEnd = Math.max(this.lastEnd, world.now());
+          if (hasFinished) this.#scheduleFollowers(point, own);
+          this.#operating.delete(step);
+        }),
+      );
+    }
+    for (const { follows, ...step } of point.faults) {
+      if (follows !== position) continue;
+      const delayMs = delayOf(step);
+      this.lastEnd = Math.max(
+        this.lastEnd,
+        world.now() + (withStartTimes([{ ...step, atMs: delayMs }])[0]?.endMs ?? 0),
+      );
+      const atMs = position === undefined ? step.atMs : Math.ceil(world.now() - this.#began + delayMs);
+      this.#schedule(delayMs, () => {
+        this.#beginFault(step.fault, {
+          isOptional: step.isOptional,
+          onBegun: () => this.#begunFaults.push({ ...step, atMs }),
+        });
+      });
+    }
+  }
+
+  /** A step that begins as another ends must find the cluster healed, so it comes last in that instant. */
+  #schedule(delayMs: number, perform: () => void): void {
+    const { world } = this.#cluster;
+    world.wake(delayMs, () => world.wake(0, perform));
   }
 
   /** Ends the faults that are still active. */
@@ -98,14 +148,13 @@ export class StepRunner {
     this.#waiting.clear();
   }
 
-  #beginFault(step: ClusterStep): void {
-    const { fault, isOptional = false } = step;
+  #beginFault(fault: FaultSpec, { isOptional = false, onBegun, onInjected }: FaultOptions): void {
     const { world, balancer } = this.#cluster;
     const view = this.look();
     const sides = this.#resolve(view, fault);
     const { names, peers } = sides;
-    if (names.length === 0) return;
-    this.#begunFaults.push(step);
+    if (names.length === 0) return onInjected?.();
+    onBegun?.();
     const span = this.#addSpan(withNames(describeFault(fault), fault.target, names), true);
     if (isNetworkFault(fault.kind) && otherSideOf(view, sides).length === 0) {
       this.problems.push(`The step "${span.description}" found no link to affect.`);
@@ -130,6 +179,7 @@ export class StepRunner {
       }
       balancer.noteCrashes();
       this.look();
+      onInjected?.();
     };
     if (fault.kind === "stop" || fault.kind === "restart") void this.#transferLeaders(names).then(inject);
     else inject();
@@ -145,40 +195,51 @@ export class StepRunner {
     );
   }
 
-  #changeNodes(step: NodeStep): void {
+  #changeNodes(step: NodeStep, done: (hasFinished: boolean) => void): void {
     const { world, settings } = this.#cluster;
     const { change } = step;
-    const view = { ...this.look(), routers: [] };
-    const names =
-      change === "add"
-        ? zonesOfNewNodes(step, zoneNames(settings.zones), view).map((zone) => this.#addNode(zone))
-        : this.#resolve(view, step).names;
-    if (names.length === 0) return;
+    const { names, problems } = targetsOf(step, zoneNames(settings.zones), this.look(), this.#random);
+    this.problems.push(...problems);
+    if (names.length === 0 && change !== "rolling-restart") return done(true);
+    if (change !== "lose") return void this.#operate({ ...step, change }, names).then(done);
     this.#addSpan(describeNodeStep(step, names), false);
-    if (change === "drain") for (const name of names) this.#drain(name);
-    if (change !== "lose") return;
     this.#watch.noteAffected(world.now(), names, step);
     for (const name of names) {
       this.damagedNodes.add(name);
       world.removeNode(name);
     }
     this.look();
+    done(true);
   }
 
-  /** Returns the name of the new node. */
-  #addNode(zone: string): string {
+  /** Resolves with whether the operation has finished, or a later step has undone it. */
+  async #operate(step: NodeStep & { readonly change: OperationKind }, targets: readonly string[]): Promise<boolean> {
     const { world } = this.#cluster;
-    const name = nextNodeName([...world.nodes.values()].map(({ member }) => member));
-    world.addNode({ name, zone, endpoint: `${name}:1` });
-    world.startNode(name);
-    return name;
-  }
-
-  #drain(name: string): void {
-    this.#cluster.operator.send(nodeActionCommand(name, "drain"), (outcome) => {
-      const reason = outcome === undefined ? "The control plane did not respond." : outcome.refused?.message;
-      if (reason !== undefined) this.problems.push(`${name} could not be drained. ${reason}`);
-    });
+    const { change } = step;
+    const names = change === "add" ? [] : [...targets];
+    const span: StepSpan = this.#addSpan(describeNodeStep(step, names), false);
+    for (const name of change === "undo" ? names : []) this.#undoneAtByNode.set(name, world.now());
+    const isUndone = (): boolean =>
+      change === "drain" && names.some((name) => (this.#undoneAtByNode.get(name) ?? 0) > span.began);
+    const interrupt: Interrupt = (kind, target, forMs) =>
+      new Promise((onInjected) =>
+        this.#beginFault({ kind, target, ...(forMs !== undefined && { forMs }) }, { onInjected }),
+      );
+    const end = await performOperation(
+      {
+        cluster: simulatedOperations(this.#cluster, interrupt),
+        now: () => world.now(),
+        wait: (ms) => new Promise<void>((resolve) => world.wake(ms, resolve)),
+        findCancellation: () => (isUndone() ? "A later step undid it." : undefined),
+        onProgress: () => {},
+        onProcess: (name) => void (change === "add" && names.push(name)),
+      },
+      { ...step, id: `step ${this.#spans.length}`, targets },
+    );
+    Object.assign(span, { description: describeNodeStep(step, names), ended: world.now() });
+    if (end.state === "finished" || isUndone()) return true;
+    this.problems.push(`${describeProgress({ change, target: names.join(", ") || undefined }, end)}.`);
+    return false;
   }
 
   #addSpan(description: string, isFault: boolean): StepSpan {
@@ -189,7 +250,7 @@ export class StepRunner {
   }
 
   /** Resolves the targets of a step, and notes a problem if one has too few processes. */
-  #resolve(view: ClusterView, step: FaultSpec | NodeStep): ResolvedSides {
+  #resolve(view: ClusterView, step: FaultSpec): ResolvedSides {
     const sides = resolveSides(view, step, this.#random);
     this.problems.push(...sides.problems);
     return sides;
@@ -201,6 +262,13 @@ export class StepRunner {
     this.#watch.sample(this.#cluster.world.now(), view, this.#cluster.machines.snapshotBytes);
     return view;
   }
+}
+
+interface FaultOptions {
+  readonly isOptional?: boolean | undefined;
+  readonly onBegun?: () => void;
+  /** Is called when the processes have handed over their partitions, and the fault has taken effect. */
+  readonly onInjected?: () => void;
 }
 
 function withNames(description: string, target: string | undefined, names: readonly string[]): string {

@@ -27,14 +27,19 @@ export function failureFile(experiment: Experiment, source: string, failed: Fail
   const stepsMs = Math.max(
     0,
     ...withStartTimes(faults).map(({ endMs }) => endMs),
-    ...point.nodeSteps.map(({ atMs }) => atMs),
+    ...point.nodeSteps.map(({ atMs, forMs = 0 }) => atMs + forMs),
   );
-  const nodeSteps = point.nodeSteps.map(({ atMs, change, target, count }) => ({
-    at: timeOf(atMs),
-    node: change,
-    target,
-    count: change === "add" ? count : undefined,
-  }));
+  const nodeSteps = point.nodeSteps.map(
+    ({ atMs, follows, change, target, count, forMs, withinMs, force }, position) => ({
+      at: follows === position - 1 ? undefined : timeOf(atMs),
+      node: change,
+      target,
+      count,
+      for: forMs && timeOf(forMs),
+      within: withinMs && timeOf(withinMs),
+      force,
+    }),
+  );
   const load = script && { ...(file["load"] as Json), script, onError: point.load?.script?.onError };
   const document = new Document(
     {

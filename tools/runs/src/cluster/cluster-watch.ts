@@ -7,7 +7,7 @@ import type { PartitionEvents, PartitionHistory, RandomFailure, Sample } from ".
 import type { ClusterSettings } from "./cluster-settings.ts";
 import type { ClusterView, GroupView } from "./cluster-view.ts";
 import { LeaderlessPeriods } from "./leaderless-periods.ts";
-import type { NodeStep } from "./node-steps.ts";
+import type { NodeChange } from "./node-steps.ts";
 
 /** A step has affected a partition's leader, that leader has outlasted its fault, or the partition has a new one. */
 interface LeaderChange {
@@ -67,7 +67,7 @@ export class ClusterWatch {
    * Starts the time to a new leader for the partitions that these nodes led at the last sample. It starts again for a
    * leader that an earlier step has not removed.
    */
-  noteAffected(at: number, nodes: readonly string[], step: FaultSpec | NodeStep): void {
+  noteAffected(at: number, nodes: readonly string[], step: FaultSpec | NodeChange): void {
     for (const partition of this.#ledBy(nodes)) this.#changes.push({ kind: "affected", at, partition });
     const kind = "change" in step ? step.change : step.kind;
     if (abruptStops.includes(kind)) this.#leaderless.noteStopped(at, nodes, this.groups);

@@ -1,18 +1,52 @@
-// The steps that add, drain or lose nodes. Each engine has its own means for those changes.
-import type { TargetView } from "@azimuth/faults/targets.ts";
+// The `node` steps of a file: the operations, and the loss of a node. Each engine has its own means for them.
+import { isChosenTarget, resolveSides, type ResolvedSides, type TargetView } from "@azimuth/faults/targets.ts";
+import type { Random } from "@azimuth/foundation/random.ts";
+import { listText } from "@azimuth/foundation/text/words.ts";
+import { describeOperation, operationKinds } from "@azimuth/operator/operations/operation.ts";
 
-export interface NodeStep {
+export const nodeChanges = [...operationKinds, "lose"] as const;
+
+export interface NodeChange {
+  readonly kind: "node";
+  readonly change: (typeof nodeChanges)[number];
+  /** The processes, or the zone of new nodes. */
+  readonly target?: string | undefined;
+  /** The number of new nodes; 1 by default. */
+  readonly count?: number | undefined;
+  /** How long a stopped process stays down. */
+  readonly forMs?: number;
+  /** The limit on each of its waits. */
+  readonly withinMs?: number | undefined;
+  /** Whether it goes ahead although that is unsafe. */
+  readonly force?: boolean | undefined;
+}
+
+/** The time of a step in a simulation, counted from the end of the steady state. */
+export interface PlannedStart {
   readonly atMs: number;
-  readonly change: "add" | "drain" | "lose";
-  /** The nodes to drain or lose, or the zone of new nodes. */
-  readonly target: string | undefined;
-  /** The number of new nodes. */
-  readonly count: number;
+  /** The position of a `node` step. The plan gives that no time beyond its `forMs`, and its excess delays this step. */
+  readonly follows?: number | undefined;
+}
+
+export interface NodeStep extends NodeChange, PlannedStart {}
+
+/** Returns what a step acts on: its processes or its zone, or the zone of each new node. */
+export function targetsOf(step: NodeChange, zones: readonly string[], view: TargetView, random: Random): ResolvedSides {
+  const { change, target } = step;
+  if (change === "add") return { names: zonesOfNewNodes(step, zones, view), problems: [] };
+  if (target === undefined) return { names: [], problems: [] };
+  if (!affectsRouters(step)) return resolveSides({ ...view, routers: [] }, step, random);
+  // The cluster permits the stop of a zone as a whole.
+  return isChosenTarget(target) ? resolveSides(view, step, random) : { names: [target], problems: [] };
+}
+
+export function affectsRouters({ change }: NodeChange): boolean {
+  return change === "stop" || change === "restart" || change === "rolling-restart";
 }
 
 /** Returns the zone of each new node: the step's target, or else the zone that has the fewest nodes by then. */
-export function zonesOfNewNodes(
-  { target, count }: NodeStep,
+function zonesOfNewNodes(
+  { target, count = 1 }: NodeChange,
   zones: readonly string[],
   { nodes }: TargetView,
 ): readonly string[] {
@@ -25,7 +59,11 @@ export function zonesOfNewNodes(
   });
 }
 
-export function describeNodeStep({ change }: NodeStep, names: readonly string[]): string {
-  const participle = { add: "added", drain: "drained", lose: "lost" }[change];
-  return `${names.join(", ")} ${names.length === 1 ? "is" : "are"} ${participle}`;
+/** `names` replace the step's target once they are known. */
+export function describeNodeStep({ change, target, count = 1 }: NodeChange, names: readonly string[] = []): string {
+  const added = `${count === 1 ? "a node" : `${count} nodes`}${target === undefined ? "" : ` to ${target}`}`;
+  const subject = names.length > 0 ? listText(names) : change === "add" ? added : target;
+  return change === "lose"
+    ? `${subject} ${names.length > 1 ? "are" : "is"} lost`
+    : describeOperation({ change, target: subject });
 }

@@ -10,7 +10,7 @@ import { measureOf } from "@azimuth/runs/measures/all-measures.ts";
 import type { Evidence, StepSpan } from "@azimuth/runs/record/run-record.ts";
 import { shiftTimes } from "@azimuth/runs/record/shift-times.ts";
 import type { Observed } from "../../evidence/history.ts";
-import { hasOwnCluster, isMeasured, namedMeasures, type Drill } from "../../spec/drill.ts";
+import { hasOwnCluster, isMeasured, namedMeasures, nodeChangesIn, type Drill } from "../../spec/drill.ts";
 import type { DrillDeps } from "../drill-deps.ts";
 
 const samplePeriodMs = 200;
@@ -19,6 +19,7 @@ const healingMsMax = 600_000;
 const sampledEvidence: readonly (keyof Evidence)[] = ["partitions", "events", "partitionOf"];
 
 export class ClusterObserver {
+  /** The losses of nodes, which the log of faults lacks. */
   readonly nodeSteps: StepSpan[] = [];
   /** Undefined if the drill takes no samples. */
   readonly watch: ClusterWatch | undefined;
@@ -67,7 +68,9 @@ export class ClusterObserver {
   /** Waits while replicas are being restored or moved, as a simulation does. `follow` must be running. */
   async untilHealed(ending: Ending): Promise<void> {
     const { clock } = this.#deps;
-    const isHealing = this.watch?.followHealing(() => clock.now(), { hasNodeSteps: this.nodeSteps.length > 0 });
+    const isHealing = this.watch?.followHealing(() => clock.now(), {
+      hasNodeSteps: nodeChangesIn(this.#drill).length > 0,
+    });
     const until = clock.now() + healingMsMax;
     while (isHealing?.() && clock.now() < until && !ending.isOver) await sleep(clock, samplePeriodMs, ending);
   }

@@ -1,13 +1,10 @@
 // Performs the parts of a drill's steps that depend on the cluster's state: the choice of a follower, of the control
-// plane's leader or of random nodes, and the changes of nodes.
-import { describeFault, isNetworkFault, isRequestFault, nameOf } from "@azimuth/faults/fault-names.ts";
+// plane's leader or of random nodes.
+import { describeFault, isNetworkFault, isRequestFault } from "@azimuth/faults/fault-names.ts";
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import { isChosenTarget, otherSideOf, resolveSides, tableLedBy } from "@azimuth/faults/targets.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
-import { defaultZones } from "@azimuth/model/topology.ts";
-import type { ClusterView } from "@azimuth/runs/cluster/cluster-view.ts";
-import { describeNodeStep, zonesOfNewNodes, type NodeStep } from "@azimuth/runs/cluster/node-steps.ts";
-import type { DrillDeps, InjectedSpec, NodeChanges } from "../drill-deps.ts";
+import type { DrillDeps, InjectedSpec } from "../drill-deps.ts";
 import type { ClusterObserver } from "./cluster-observer.ts";
 import type { FaultLog } from "./fault-log.ts";
 
@@ -64,46 +61,4 @@ export async function injectParts(deps: DrillDeps, parts: readonly FaultSpec[]):
     faults: results.flatMap(({ faults }) => faults),
     problems: results.flatMap(({ problems }) => problems),
   };
-}
-
-export async function runNodeStep(context: ClusterContext, step: NodeStep): Promise<void> {
-  const {
-    deps: { clock, nodes },
-    observer,
-  } = context;
-  const view = await observer.look();
-  if (nodes === undefined || view === undefined) return context.abort("Steps on nodes need a temporary cluster.");
-  const began = clock.wallNow();
-  try {
-    const names = await (step.change === "add" ? addNodes(nodes, step, view) : removeNodes(context, nodes, step, view));
-    const description = describeNodeStep(step, names);
-    observer.nodeSteps.push({ description, isFault: false, began, ended: began });
-    context.emitNote(`${description}.`);
-  } catch (error) {
-    context.abort(`The step "node: ${step.change}" failed. ${(error as Error).message}`);
-  }
-}
-
-async function addNodes(nodes: NodeChanges, step: NodeStep, view: ClusterView): Promise<readonly string[]> {
-  const names: string[] = [];
-  for (const zone of zonesOfNewNodes(step, defaultZones, view)) names.push(await nodes.add(zone));
-  return names;
-}
-
-async function removeNodes(
-  { deps, observer, random, faults }: ClusterContext,
-  nodes: NodeChanges,
-  step: NodeStep,
-  view: ClusterView,
-): Promise<readonly string[]> {
-  const { names, problems } = resolveSides({ ...view, routers: [] }, step, random);
-  if (problems.length > 0) throw new Error(problems.join(" "));
-  if (step.change === "drain") {
-    await nodes.drain(names);
-    return names;
-  }
-  observer.watch?.noteAffected(deps.clock.wallNow(), names, step);
-  for (const target of names) faults.own(nameOf({ kind: "kill", target }));
-  await nodes.lose(names);
-  return names;
 }

@@ -74,8 +74,12 @@ function explains({ logged, ids }: OwnFault, id: string, { at, cause }: Interrup
     isDuring(at, logged) &&
     (kind === "command" ||
       (cause === "replaced" && ids.includes(id)) ||
-      (cause === "started" && (kind === "restart" || kind === "corrupt")))
+      (cause === "started" && (kind === "restart" || kind === "corrupt" || isRestartStep(logged))))
   );
+}
+
+function isRestartStep({ spec }: LoggedFault): boolean {
+  return spec.kind === "node" && spec.change === "restart";
 }
 
 /** `record` lacks the drill's own faults, and `from` is the time at which the polling began. */

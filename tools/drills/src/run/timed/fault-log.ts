@@ -14,8 +14,9 @@ import { estimateClockOffset } from "../../evidence/traffic/router-clock.ts";
 import type { DrillDeps } from "../drill-deps.ts";
 import type { LiveFault } from "../service/live-report.ts";
 import { correctOwn, correctPolled, isPartOf, type OwnFault } from "./correct-faults.ts";
+import { SeenOperations } from "./seen-operations.ts";
 
-type FaultLogDeps = Pick<DrillDeps, "listFaults" | "listEndedFaults" | "listOutsideFaults">;
+type FaultLogDeps = Pick<DrillDeps, "listFaults" | "listEndedFaults" | "listOutsideFaults" | "timeline">;
 
 export class FaultLog {
   readonly #deps: FaultLogDeps;
@@ -30,6 +31,8 @@ export class FaultLog {
   #record: readonly EndedFault[] = [];
   #polledAt: number;
   #polled: readonly PolledFault[] = [];
+  /** The operations that others have begun. */
+  readonly operations: SeenOperations;
   /** Whether a poll of the outside faults has failed, so that some may be missing. */
   hasLostConsole = false;
   /** The instances of the drill's service, which polled faults also affect. */
@@ -42,6 +45,7 @@ export class FaultLog {
     this.#clock = clock;
     this.#onOther = onOther;
     this.#began = this.#polledAt = clock.wallNow();
+    this.operations = new SeenOperations(deps.timeline, clock, onOther);
   }
 
   /** All faults, ordered by their start. */
@@ -55,6 +59,7 @@ export class FaultLog {
       ...this.#added.map((own) => correctOwn(own, this.#added, this.#record)),
       ...correctPolled([...this.#others.values()], ofOthers, this.#began),
       ...this.#outsideById.values(),
+      ...this.operations.logged,
     ].toSorted((one, other) => one.began - other.began);
   }
 
@@ -74,13 +79,13 @@ export class FaultLog {
 
   /** Reads the host agents' record, after the last poll. Returns false if it cannot be read. */
   async complete(): Promise<boolean> {
-    const record = await this.#deps.listEndedFaults();
+    const [record] = await Promise.all([this.#deps.listEndedFaults(), this.operations.poll(true)]);
     this.#record = record ?? [];
     return record !== undefined;
   }
 
   async poll(): Promise<void> {
-    await Promise.all([this.#pollInjected(), this.#pollOutside()]);
+    await Promise.all([this.#pollInjected(), this.#pollOutside(), this.operations.poll(false)]);
   }
 
   async #pollOutside(): Promise<void> {

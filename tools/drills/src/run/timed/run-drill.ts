@@ -1,9 +1,10 @@
 // Runs a drill (a fault experiment) through its phases: preparation, steady state, fault injection, recovery and
 // verdict. The command line and the console call `startDrill` and watch its events.
 //
-// All faults are healed before the drill ends: after the last fault, when it is stopped, and after an exception.
+// All faults are healed before the drill ends: after the last fault, when it is stopped, and after an exception. Its
+// drains are undone at its end.
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
-import { listText } from "@azimuth/foundation/text/words.ts";
+import { countText, listText } from "@azimuth/foundation/text/words.ts";
 import { commandText, type RunningProgram } from "@azimuth/harness/programs/program.ts";
 import { checkerName, type RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { LoadSpec, RegionPlan } from "@azimuth/runs/loads/load-spec.ts";
@@ -35,9 +36,10 @@ import { callsOf, isOfApplication } from "../../evidence/traffic/calls.ts";
 import { inferRetries } from "../../evidence/traffic/inferred-retries.ts";
 import { buildVerdict } from "../../judge/build-verdict.ts";
 import type { DrillVerdict } from "../../judge/drill-verdict.ts";
+import { operationBehind } from "../../judge/judge-operations.ts";
 import { findUnsteadyCalls } from "../../measure/overload.ts";
 import { durationOf } from "../../measure/raised-latency.ts";
-import { inOneRegion, isMeasured, lastEndMs, type Drill } from "../../spec/drill.ts";
+import { inOneRegion, isMeasured, lastEndMs, nodeChangesIn, type Drill } from "../../spec/drill.ts";
 import { planRegions, RegionsError } from "../../spec/region-plan.ts";
 import { scenarioOf } from "../../spec/scenarios.ts";
 import { Application, setupFailure } from "../application.ts";
@@ -52,6 +54,7 @@ import { ClusterObserver } from "./cluster-observer.ts";
 import { collectHistory, type Sources } from "./collect-history.ts";
 import { isDuring } from "./correct-faults.ts";
 import { FaultLog } from "./fault-log.ts";
+import { OperationSteps } from "./operation-steps.ts";
 import { randomSeeds, runSteps } from "./run-steps.ts";
 import { TrafficReader } from "./traffic-reader.ts";
 
@@ -116,7 +119,7 @@ const itemOperation = /Items?$|^(Query|Scan|GetRecords|SearchVectors)$|Execute/;
 
 export function startDrill(deps: DrillDeps, drill: Drill, options: DrillOptions = {}): RunningDrill {
   const run = new DrillRun(deps, drill, options);
-  const verdict = run.run().finally(() => run.script?.close?.());
+  const verdict = run.run().finally(() => run.close());
   return {
     seed: run.seed,
     events: run.events,
@@ -144,6 +147,7 @@ class DrillRun {
   readonly #checker: ServiceClient;
   readonly #alarms: AlarmWatch;
   readonly #observer: ClusterObserver;
+  readonly #operations: OperationSteps;
   /** Ends the faults early. Unlike `ending`, it leaves the recovery and the verdict to follow. */
   readonly #faultsEnding = new Ending();
   readonly #notes: string[] = [];
@@ -179,6 +183,7 @@ class DrillRun {
     this.#faults = new FaultLog(deps, deps.clock, (message) => this.#emitNote(message));
     this.#checker = new ServiceClient(deps, deps.service, checkerName);
     this.#observer = new ClusterObserver(deps, drill);
+    this.#operations = new OperationSteps(deps, (message) => this.#addNote(message));
     this.#alarms = new AlarmWatch(
       {
         clock: deps.clock,
@@ -246,16 +251,23 @@ class DrillRun {
     if (!(await this.#faults.complete()) && this.#drill.steps.length > 0) why ??= unreadRecordText;
     const capacity = consumedBetween(await usageBefore, await usageAfter);
     const now = clock.wallNow();
+    const audited = await this.#auditLoad(load, times.began, why);
+    await this.#operations.undoDrains();
     this.history = await collectHistory(
       this.#deps,
       {
         ...this.#recordOf({ service, why, application, isStopped, alarms, capacity }, times),
-        ...(await this.#auditLoad(load, times.began, why)),
+        ...audited,
         times: timesUntil(times, now),
       },
       { traffic: this.#traffic, commandResults },
     );
     return this.#finish(buildVerdict(this.history));
+  }
+
+  async close(): Promise<void> {
+    this.script?.close?.();
+    await this.#operations.undoDrains();
   }
 
   /** Joins the results of the run's end with what the run has recorded on its way. */
@@ -296,9 +308,10 @@ class DrillRun {
     const isOfCommand = ({ began }: LoggedFault): boolean =>
       (setup !== undefined && began < times.began) ||
       faults.some((step) => step.spec.kind === "command" && isDuring(began, step));
-    return faults.map((fault) =>
-      fault.isByHand && !isOfMeanwhile(fault) && !isOfCommand(fault) ? { ...fault, isUnplanned: true } : fault,
-    );
+    const own = faults.filter(({ isByHand }) => !isByHand);
+    const isPlanned = (fault: LoggedFault): boolean =>
+      isOfMeanwhile(fault) || isOfCommand(fault) || operationBehind(fault, own) !== undefined;
+    return faults.map((fault) => (fault.isByHand && !isPlanned(fault) ? { ...fault, isUnplanned: true } : fault));
   }
 
   #finish(verdict: DrillVerdict): DrillVerdict {
@@ -324,6 +337,8 @@ class DrillRun {
   async #prepare(): Promise<RunningLoad | undefined> {
     const { load, setup, run, globalTables = [] } = this.#drill;
     const { clock, service, startApplication = rejectCommand } = this.#deps;
+    const refusal = await this.#operations.findRefusal(this.#drill);
+    if (refusal !== undefined) return void this.#abort(refusal);
     const { regions = [] } = (await this.#deps.regions?.layout()) ?? {};
     const [first = service.region, ...further] = regions.map(({ name }) => name);
     this.#hasRegions = further.length > 0;
@@ -490,9 +505,9 @@ class DrillRun {
 
   /** Makes the routers record request and response bodies, which the checks need. */
   #keepRequests(): Promise<readonly string[]> {
-    const { steadyMs, steps, recoveryMs, service, nodeSteps = [] } = this.#drill;
-    const stepsMs = Math.max(lastEndMs(steps), ...nodeSteps.map(({ atMs }) => atMs));
-    const lastMs = this.#options.meanwhile === undefined ? stepsMs : recordingMsMax;
+    const { steadyMs, steps, recoveryMs, service } = this.#drill;
+    const isScheduled = this.#options.meanwhile === undefined && nodeChangesIn(this.#drill).length === 0;
+    const lastMs = isScheduled ? lastEndMs(steps) : recordingMsMax;
     const startsMs = service ? steps.filter(({ replaces }) => replaces).length * replaceMsMax(service) : 0;
     const neededMs = steadyMs + lastMs + startsMs + recoveryMs + recordingReserveMs;
     return this.#deps.keepRequests(Math.min(recordingMsMax, neededMs));
@@ -505,7 +520,8 @@ class DrillRun {
       .map((step) => onBusiestTable(step, this.#traffic.requests))
       .map((step) => (this.#hasRegions ? step : inOneRegion(step)));
     const { length: count } = steps.filter((step) => step !== undefined);
-    if (count > 0) this.#enter("faults", `Injecting ${count} ${count === 1 ? "fault" : "faults"}.`);
+    if (nodeChangesIn(this.#drill).length > 0) this.#enter("faults", `Running ${countText(count, "step")}.`);
+    else if (count > 0) this.#enter("faults", `Injecting ${countText(count, "fault")}.`);
     else if (this.#options.meanwhileMessage !== undefined) this.#enter("faults", this.#options.meanwhileMessage);
     const work = this.#options.meanwhile?.().catch(() => undefined);
     await runSteps(
@@ -517,6 +533,7 @@ class DrillRun {
         checker: this.#checker,
         traffic: this.#traffic,
         faults: this.#faults,
+        operations: this.#operations,
         stepTimes: this.stepTimes,
         ending: this.#faultsEnding,
         evidence: this.#service?.evidence,

@@ -19,8 +19,9 @@ import type { StartApplication } from "../application.ts";
 import { commandMsMax, runToEnd } from "../run-commands.ts";
 import type { LiveFault } from "../service/live-report.ts";
 import { replaceInstances, replaceMsMax, untilServing, type ReplaceContext } from "../service/replace-instances.ts";
-import { injectParts, needsPlacing, placeFault, runNodeStep, type ClusterContext } from "./cluster-steps.ts";
+import { injectParts, needsPlacing, placeFault, type ClusterContext } from "./cluster-steps.ts";
 import { faultSlackMs } from "./correct-faults.ts";
+import type { OperationSteps } from "./operation-steps.ts";
 import { resolveTargets, type ResolvedStep } from "./resolve-targets.ts";
 import type { TrafficReader } from "./traffic-reader.ts";
 
@@ -31,6 +32,7 @@ export interface StepContext extends ClusterContext {
   readonly seed: number;
   readonly checker: ServiceClient;
   readonly traffic: TrafficReader;
+  readonly operations: OperationSteps;
   /** The drill's service and its instances, if it has one. */
   readonly deployment: Deployment | undefined;
   readonly evidence: ServiceEvidence | undefined;
@@ -75,10 +77,6 @@ export async function runSteps(context: StepContext, steps: readonly (DrillStep 
     if (!found.has(action) && drill.template?.skipsEmptyTargets !== true) context.noteEmptyAction(action);
   }
   const began = clock.now();
-  const changes = (drill.nodeSteps ?? []).map(async (step) => {
-    await sleep(clock, step.atMs, ending);
-    if (!ending.isOver) await runNodeStep(context, step);
-  });
   let before: Promise<void> = Promise.resolve();
   await Promise.all(
     steps.map((step, position) => {
@@ -89,7 +87,6 @@ export async function runSteps(context: StepContext, steps: readonly (DrillStep 
       return (before = ready.then(() => (ending.isOver ? undefined : runStep(context, step, resolved, position))));
     }),
   );
-  await Promise.all(changes);
 }
 
 async function runStep(
@@ -105,13 +102,13 @@ async function runStep(
   // A built-in load calls the other region only when its own fails.
   const isOptional = step.isOptional || (context.drill.load !== undefined && step.preferredRegion !== undefined);
   await Promise.all(
-    faults.flatMap((fault) =>
-      fault.kind === "command"
-        ? runCommandStep(context, fault, step)
-        : byCaller(withSeed(fault, context.seed, position), context.placements).map((each) =>
-            inject(context, each, { ...step, isOptional }),
-          ),
-    ),
+    faults.flatMap((fault) => {
+      if (fault.kind === "command") return runCommandStep(context, fault, step);
+      if (fault.kind === "node") return context.operations.run(context, fault, () => readLastRecords(context));
+      return byCaller(withSeed(fault, context.seed, position), context.placements).map((each) =>
+        inject(context, each, { ...step, isOptional }),
+      );
+    }),
   );
   context.stepTimes.set(position, { began, ended: context.deps.clock.wallNow() });
 }
@@ -130,7 +127,7 @@ async function inject(context: StepContext, given: InstanceFault, step: DrillSte
   const description = `${describeStepFault(fault)}${replacing ? " while instances start" : forMs === 0 ? "" : span}`;
   // A killed region loses the records that have not been read, and they show what had not been replicated.
   if (context.plan.regions.includes(fault.target ?? "") && /^(kill|stop|restart)$/.test(fault.kind)) {
-    await Promise.race([context.traffic.read(), sleep(clock, lastReadMsMax, context.ending)]);
+    await readLastRecords(context);
   }
   const held = onCluster && replacing ? { ...onCluster, forMs: forMs + replaceMsMax(replacing.service) } : onCluster;
   const placed = held && needsPlacing(context, held) ? await placeFault(context, held) : undefined;
@@ -185,6 +182,11 @@ async function inject(context: StepContext, given: InstanceFault, step: DrillSte
   );
   await context.observer.noteHealed(names);
   if (replacing && replacements) await untilServing(replacing, replacements);
+}
+
+/** A router that goes down takes the records that have not been read with it. */
+function readLastRecords({ deps, traffic, ending }: StepContext): Promise<void> {
+  return Promise.race([traffic.read(), sleep(deps.clock, lastReadMsMax, ending)]);
 }
 
 function replaceContextOf({

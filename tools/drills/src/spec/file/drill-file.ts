@@ -35,7 +35,7 @@ import {
 } from "../drill.ts";
 import { parseIgnoreRule, type IgnoreRule } from "../ignore-rules.ts";
 import { assertionAliases, drillAliases } from "../legacy-names.ts";
-import { readSchedule, type Schedule } from "./node-step-fields.ts";
+import { nodeStepFor, readSchedule, type Schedule } from "./node-step-fields.ts";
 import { readRegionFields } from "./region-fields.ts";
 import { readService } from "./service-fields.ts";
 import { readServices } from "./services-fields.ts";
@@ -190,6 +190,8 @@ function readFault(fields: Fields, forMs: number | undefined): StepFault {
     if (forMs === undefined && kind === "terminate") return { kind, target };
     return { kind, target, forMs: fields.require("for", durationExample, parseDuration) };
   }
+  const nodeStep = findCatalogEntry(kind) === undefined ? nodeStepFor(kind) : undefined;
+  if (nodeStep !== undefined) throw fields.error("fault", `"${kind}" is not a fault; write the step as ${nodeStep}`);
   const others = fields.names().filter((name) => !stepFields.includes(name));
   const details = Object.fromEntries(others.map((name) => [name, fields.value(name)]));
   const ramps = withoutUndefined({

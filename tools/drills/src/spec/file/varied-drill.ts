@@ -29,8 +29,8 @@ function problemOfPath(path: readonly (string | number)[], root: YAMLMap): strin
 }
 
 function variantsAt(drill: Drill, texts: readonly string[]): Variant[] {
-  const { cluster, load, steps, nodeSteps, variants } = drill;
-  const common = { steps, ...(cluster && { cluster }), ...(load && { load }), ...(nodeSteps && { nodeSteps }) };
+  const { cluster, load, steps, variants } = drill;
+  const common = { steps, ...(cluster && { cluster }), ...(load && { load }) };
   return (variants ?? [undefined]).map((variant) => {
     const values = variant === undefined ? texts : [...texts, variant.name];
     const { simulatedSteps } = variant?.steps === undefined ? drill : variant;

@@ -37,7 +37,7 @@ test("without masking a slow zone keeps its traffic, until it is shifted", async
   const cluster = await startFaultyCluster("unmasked", { maskGrayFailures: false });
   cluster.inject({ kind: "delay", target: "az-1", ms: 100 });
   assert.deepEqual(await watchAvoided(cluster, 10_000), [""]);
-  // A shift moves no leaders, so only the router is slow here.
+  // Only the router is slow here; zonal-shift.test.ts has the leaders.
   const settings = "load: { kv: 30, retries: 0 }\ncluster: { maskGrayFailures: false }";
   const delay = "fault: delay, target: router-1, ms: 100, for: 15s";
   assert.ok((await measure([delay], settings)).p90Ms > 200);

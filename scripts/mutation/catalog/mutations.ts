@@ -486,8 +486,8 @@ export const mutations: readonly Mutation[] = [
   {
     name: "place a new partition without the unavailable zone",
     file: `${control}/decide/placer.ts`,
-    from: `node.state === "up" || up.every(({ zone }) => zone !== node.zone));`,
-    to: `node.state === "up" || up.length === 0);`,
+    from: "  if (up.length === 0) return nodes;\n",
+    to: "",
   },
   {
     name: "free a table's name while silent nodes may serve the table",

@@ -30,7 +30,9 @@ export function createPlacer(state: ControlState, rules: PlacementRules, spaceOf
   const { replicas, ring: shape, ignoresLoad } = rules;
   const members = [...state.nodes.values()].filter((node) => !node.retired);
   const up = members.filter((node) => node.state === "up");
-  const nodes = [...Map.groupBy(members, ({ zone }) => zone).values()].flatMap((inZone) => eligibleAmong(inZone, spaceOf));
+  const nodes = [...Map.groupBy(members, ({ zone }) => zone).values()].flatMap((inZone) =>
+    eligibleAmong(inZone, spaceOf),
+  );
   const ring = createRing(nodes, shape);
   const loadByNode = replicaCounts(state);
   const nodesByZone = new Map<string, NodeRecord[]>();

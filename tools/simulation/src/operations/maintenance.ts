@@ -4,12 +4,13 @@
 import type { NodeAction } from "@azimuth/cluster/control/commands.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
+import { performStop, type StopRefusal } from "@azimuth/operator/stops/perform-stop.ts";
 import type { NodeResponse } from "@azimuth/storage-node/node-request.ts";
-import type { StorageNode } from "@azimuth/storage-node/storage-node.ts";
 import { groupsOf, mentions } from "../checks/health.ts";
 import { numberOf } from "../faults/departures.ts";
-import type { DrillFaults } from "../faults/drill-faults.ts";
+import type { DrillFaults, InjectedFault } from "../faults/drill-faults.ts";
 import type { Operator } from "../world/operator.ts";
+import { askNode, processesIn, readinessProblemOf, stoppableWorld } from "../world/stoppable-world.ts";
 import type { World } from "../world/world.ts";
 import type { Task } from "./operations-plan.ts";
 import type { SteadyLoad } from "./steady-load.ts";
@@ -28,7 +29,6 @@ export interface MaintenanceDeps {
 
 const pollMs = 200;
 const askAgainMs = 1000;
-const responseTimeoutMs = 6000;
 /** The time that a real node has to hand over its leaderships at SIGTERM. */
 const handOverMsMax = 5000;
 const restartMs = 300;
@@ -53,6 +53,7 @@ export class Maintenance {
   readonly #deps: MaintenanceDeps;
   /** The stops that are being decided, or are granted and whose nodes have not caught up since. */
   #openStops = 0;
+  #stops = 0;
   #dueFaults = 0;
   #faultBeganAt = -Infinity;
 
@@ -70,18 +71,22 @@ export class Maintenance {
   }
 
   async perform(tasks: readonly Task[]): Promise<void> {
-    const { world, hasFaults } = this.#deps;
+    const { world } = this.#deps;
     for (const task of tasks) {
       world.note("operator", `begins ${JSON.stringify(task)}`);
       this.waitingByTask.set(task, "its completion");
       const isComplete = await this.#perform(task);
       this.waitingByTask.delete(task);
       world.note("operator", `ends ${JSON.stringify(task)}`);
-      if (isComplete && hasFaults()) probe(completedProbe(task.kind));
+      if (isComplete) this.#count(task);
     }
   }
 
-  /** Returns whether the task had its whole effect. */
+  #count({ kind }: Task): void {
+    if (this.#deps.hasFaults()) probe(completedProbe(kind));
+  }
+
+  /** Returns whether the task is to be counted as completed. */
   async #perform(task: Task): Promise<boolean> {
     const { world, operator } = this.#deps;
     switch (task.kind) {
@@ -111,6 +116,7 @@ export class Maintenance {
       case "shift": {
         const shift = this.#deps.effects.inject({ kind: "shift", target: task.target });
         await this.#hold();
+        await this.#until(() => !hasLeader(world, task.target));
         shift?.end();
         return true;
       }
@@ -118,8 +124,11 @@ export class Maintenance {
       case "restart":
         return this.#stop(task, task.target);
       case "rolling-restart":
-        for (const name of [...world.nodes.keys(), ...world.routers.keys()]) await this.#stop(task, name);
-        return true;
+        // Most faults hold up one of its steps until they end, so each restart of a node counts.
+        for (const { name, kind } of processesIn(world)) {
+          if ((await this.#stop(task, name)) && kind === "storage-node") this.#count(task);
+        }
+        return false;
     }
   }
 
@@ -128,7 +137,7 @@ export class Maintenance {
     const { world, random } = this.#deps;
     for (; ; await world.sleep(askAgainMs)) {
       const asked = random.pick([...world.nodes.keys()].filter((name) => world.isUp(name)));
-      const response = await this.#ask<NodeResponse>(asked, (node, done) =>
+      const response = await askNode<NodeResponse>(world, asked, (node, done) =>
         node.action({ name: task.node, action }, done),
       );
       // An earlier attempt may have removed the node.
@@ -138,58 +147,47 @@ export class Maintenance {
     this.waitingByTask.set(task, "its completion");
   }
 
-  /** Stops the running processes of a target and starts them again. Returns whether there were any. */
+  /** Stops the running processes of a target once that is permitted, and starts them again. Returns whether any ran. */
   async #stop(task: Task, target: string): Promise<boolean> {
-    const { world, load } = this.#deps;
-    const processes = await this.#awaitPermission(task, target);
-    const nodes = processes.filter((name) => world.nodes.has(name));
-    const stopped = await Promise.all(
-      processes.map(async (name) => {
-        if (nodes.includes(name)) await this.#ask<void>(name, (node, done) => node.drain(done), handOverMsMax);
-        const stop = this.#deps.effects.injectInto({ processes: [name] }, { kind: "stop", target: name });
-        load.balancer.noteCrashes();
-        return stop;
-      }),
-    );
-    await (task.kind === "stop" ? this.#hold() : world.sleep(restartMs));
-    for (const stop of stopped) stop?.end();
-    if (task.kind === "rolling-restart" && nodes.length === 0) await world.sleep(2 * askAgainMs);
-    void this.#awaitReadiness(nodes).then(() => this.#openStops--);
-    return processes.length > 0;
-  }
-
-  /** Returns the running processes of the target once they may stop. The stop is then open. */
-  async #awaitPermission(task: Task, target: string): Promise<readonly string[]> {
-    const { world, forcesStops } = this.#deps;
+    const { world, forcesStops: force } = this.#deps;
+    const action = task.kind === "stop" ? "stop" : "restart";
+    const request = { action, target, force, holder: `stop-${this.#stops++}` } as const;
+    let stopped: readonly InjectedFault[] = [];
+    const start = (): void => stopped.forEach(({ end }) => end());
+    const cluster = stoppableWorld(world, async () => {
+      stopped = await this.#shutDown(target);
+      if (action === "restart") await world.sleep(restartMs).then(start);
+    });
     for (; ; await world.sleep(askAgainMs)) {
       await this.#until(() => this.#dueFaults === 0 && world.now() >= this.#faultBeganAt + noticeMs);
       this.#openStops++;
-      const processes = [...[...world.nodes.values()].map(({ member }) => member), ...world.routers.values()]
-        .filter(({ name, zone }) => (name === target || zone === target) && world.isUp(name))
-        .map(({ name }) => name);
-      const refusal = forcesStops ? undefined : await this.#findRefusal(processes);
-      if (refusal === undefined) return processes;
+      const { status, body } = await performStop(cluster, request);
+      if (status === 200) break;
       this.#openStops--;
-      this.#waits(task, refusal);
+      this.#waits(task, (body as StopRefusal).error);
     }
+    if (action === "stop") await this.#hold().then(start);
+    void this.#awaitReadiness(stopped.flatMap(({ names }) => names)).then(() => this.#openStops--);
+    return stopped.length > 0;
   }
 
-  async #findRefusal(processes: readonly string[]): Promise<string | undefined> {
-    for (const name of processes.filter((each) => this.#deps.world.nodes.has(each))) {
-      const permission = await this.#ask<{ mayStop: boolean; reason?: string }>(name, (node, done) =>
-        node.probes.prepareStop(done),
-      );
-      if (permission?.mayStop !== true) return permission?.reason ?? `${name} does not respond`;
-    }
-    return undefined;
+  /** Ends the running processes of a target as SIGTERM does. They stay down until their faults are ended. */
+  async #shutDown(target: string): Promise<readonly InjectedFault[]> {
+    const { world, effects, load } = this.#deps;
+    const running = processesIn(world, target).filter(({ state }) => state === "serving");
+    const stops = running.map(async ({ name }) => {
+      await askNode<void>(world, name, (node, done) => node.drain(done), handOverMsMax);
+      const stop = effects.injectInto({ processes: [name] }, { kind: "stop", target: name });
+      load.balancer.noteCrashes();
+      return stop ?? [];
+    });
+    return (await Promise.all(stops)).flat();
   }
 
-  async #awaitReadiness(nodes: readonly string[]): Promise<void> {
+  async #awaitReadiness(names: readonly string[]): Promise<void> {
     const { world } = this.#deps;
-    for (const name of nodes) {
-      const isReady = async (): Promise<boolean> =>
-        (await this.#ask<{ ready: boolean }>(name, (node, done) => node.probes.readiness(done)))?.ready === true;
-      while (world.isUp(name) && !(await isReady())) await world.sleep(askAgainMs);
+    for (const name of names) {
+      while (world.isUp(name) && (await readinessProblemOf(world, name)) !== undefined) await world.sleep(askAgainMs);
     }
   }
 
@@ -201,20 +199,6 @@ export class Maintenance {
     await this.#until(() => !load.isStalled || world.now() >= deadline);
   }
 
-  /** Calls a node as its admin port does. Returns undefined if it is down or does not respond in time. */
-  #ask<Response>(
-    name: string,
-    call: (node: StorageNode, done: (response: Response) => void) => void,
-    timeoutMs = responseTimeoutMs,
-  ): Promise<Response | undefined> {
-    const { world } = this.#deps;
-    const life = world.nodes.get(name)?.life;
-    return new Promise((resolve) => {
-      world.wake(life === undefined ? 0 : timeoutMs, () => resolve(undefined));
-      life?.clock.run(() => call(life.node, resolve));
-    });
-  }
-
   #waits(task: Task, reason: string): void {
     if (this.waitingByTask.get(task) !== reason) this.#deps.world.note("operator", `waits to ${task.kind}: ${reason}`);
     this.waitingByTask.set(task, reason);
@@ -223,4 +207,10 @@ export class Maintenance {
   async #until(isMet: () => boolean): Promise<void> {
     while (!isMet()) await this.#deps.world.sleep(pollMs);
   }
+}
+
+function hasLeader(world: World, zone: string): boolean {
+  return [...world.nodes.values()].some(
+    ({ member, life }) => member.zone === zone && life?.node.status().groups.some(({ role }) => role === "leader"),
+  );
 }

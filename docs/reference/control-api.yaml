@@ -27,6 +27,8 @@ x-internal-routes:
   - GET /api/faults/ended
   - POST /api/claim
   - POST /api/claim/faults
+  - GET /api/operations
+  - GET /api/operations/latest
   - GET /api/signals
   - GET /api/capacity
   - GET /api/nodes
@@ -62,6 +64,7 @@ x-internal-routes:
   - GET /api/drills/runs
   - POST /api/drills/progress
   - POST /api/drills/runner
+  - POST /api/operations
   - GET /api/service
   - POST /api/service
   - POST /api/drills/upload

@@ -47,7 +47,8 @@ export function mockOperations({
     },
     findDrainWait: async () => blocker,
     listProcesses: async () => [...nodes, ...routers],
-    async interrupt({ action, target }) {
+    async interrupt({ action, target, force }) {
+      if (routerNames.join() === target && !force) return { kind: "not yet", reason: "No other router serves." };
       if (blocker !== undefined) return { kind: "not yet", reason: blocker };
       requests.push(`${action} ${target}`);
       lag = pollsToCatchUp;

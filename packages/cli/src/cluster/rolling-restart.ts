@@ -5,12 +5,7 @@ import { setTimeout as wait } from "node:timers/promises";
 import { listText } from "@azimuth/foundation/text/words.ts";
 import { describeProgress } from "@azimuth/operator/operations/operation.ts";
 import { operationAccess } from "@azimuth/runs/cluster/operation-access.ts";
-import {
-  describeOmission,
-  isIn,
-  performOperation,
-  planRollingRestart,
-} from "@azimuth/runs/cluster/perform-operation.ts";
+import { describeOmission, isIn, performOperation, isOnlyRouter } from "@azimuth/runs/cluster/perform-operation.ts";
 import { CommandError } from "../command-error.ts";
 import type { CommandContext } from "../context.ts";
 import { onInterrupt } from "../terminal/on-interrupt.ts";
@@ -37,13 +32,20 @@ export async function runRollingRestart(context: CommandContext, command: Rollin
   const all = (await access.listProcesses()) ?? [];
   const unknown = targets.find((target) => !all.some((process) => isIn([target], process)));
   if (unknown !== undefined) throw new CommandError(`The cluster has no node, router or zone ${unknown}.`);
-  const { names, omitted } = planRollingRestart(all, command);
-  const omission = omitted.length === 0 ? "" : ` ${describeOmission(omitted)} --force includes it.`;
+  const names = all.filter((process) => isIn(targets, process)).map(({ name }) => name);
   const id = randomUUID();
   if (dryRun) {
-    for (const target of names)
-      await stopWhenSafe(context, cluster(), { action: "restart", target, holder: id, dryRun });
-    return print(`It is safe to restart ${listText(names)} in turn now.${omission} Nothing was changed.\n`);
+    const omitted: string[] = [];
+    for (const target of names) {
+      await stopWhenSafe(context, cluster(), { action: "restart", target, holder: id, dryRun }).catch(
+        (error: unknown) => {
+          if (!(error instanceof CommandError) || targets.includes(target) || !isOnlyRouter(target, all)) throw error;
+          omitted.push(target);
+        },
+      );
+    }
+    const answer = `It is safe to restart ${listText(names.filter((name) => !omitted.includes(name)))} in turn now.`;
+    return print(`${[answer, describeOmission(omitted) ?? [], "Nothing was changed."].flat().join(" ")}\n`);
   }
   const operation = { id, change: "rolling-restart", target: listText(targets) || undefined } as const;
   let reporting = cluster().reportOperation({ ...operation, state: "running" });
@@ -70,6 +72,7 @@ export async function runRollingRestart(context: CommandContext, command: Rollin
   ).finally(removeHandlers);
   await reporting;
   await cluster().reportOperation({ ...operation, ...end });
+  const omission = end.reason === undefined ? "" : ` ${end.reason} --force includes it.`;
   if (end.state === "finished") return print(`The rolling restart has finished.${omission}\n`);
   const left = names.filter((name) => !restarted.includes(name));
   throw new CommandError(`${describeProgress(operation, end)}. Still to do: ${listText(left)}.`);

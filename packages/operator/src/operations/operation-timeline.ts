@@ -1,5 +1,5 @@
-// The client of the console's record of operations (services/console/src/operations/operation-log.ts). An operation works without
-// a console, so no failure here is an error.
+// The client of the console's record of operations (its operation-log.ts). An operation works without a console, so
+// no failure here is an error.
 import type { FetchJson } from "../http.ts";
 import { numberAt } from "../json-fields.ts";
 import type { OperationReport, SeenOperations } from "./operation.ts";

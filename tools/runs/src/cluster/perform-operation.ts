@@ -94,23 +94,11 @@ export function isIn(places: readonly string[], { name, zone }: Process): boolea
   return places.length === 0 || places.some((place) => place === name || place === zone);
 }
 
-/**
- * Returns the names of the processes that a rolling restart takes, and of those that it leaves out. The only router of
- * a region can never restart safely, so it is taken only by force or by name.
- */
-export function planRollingRestart(
-  all: readonly Process[],
-  { targets, force }: Pick<OperationOrder, "targets" | "force">,
-) {
-  const regionOf = (name: string): string => name.slice(0, name.indexOf("/") + 1);
-  const routers = all.filter(({ kind }) => kind === "request-router").map(({ name }) => name);
-  const isOmitted = (name: string): boolean =>
-    force !== true &&
-    !targets.includes(name) &&
-    routers.includes(name) &&
-    routers.every((other) => other === name || regionOf(other) !== regionOf(name));
-  const covered = all.filter((process) => isIn(targets, process)).map(({ name }) => name);
-  return { names: covered.filter((name) => !isOmitted(name)), omitted: covered.filter(isOmitted) };
+/** Returns whether a process is the only router of its region. If its restart is unsafe, no wait would change that. */
+export function isOnlyRouter(name: string, all: readonly Process[]): boolean {
+  const regionOf = (each: string): string => each.slice(0, each.indexOf("/") + 1);
+  const routers = all.filter((each) => each.kind === "request-router" && regionOf(each.name) === regionOf(name));
+  return routers.length === 1 && routers[0]?.name === name;
 }
 
 export function describeOmission(omitted: readonly string[]): string | undefined {
@@ -139,7 +127,7 @@ class OperationRun {
   readonly #order: OperationOrder;
   #reportedWait: string | undefined;
   /** The routers that a rolling restart has left out. */
-  omitted: readonly string[] = [];
+  readonly omitted: string[] = [];
 
   constructor(deps: OperationDeps, order: OperationOrder) {
     this.#deps = deps;
@@ -223,22 +211,28 @@ class OperationRun {
         processes = await cluster.listProcesses();
         return processes ? undefined : { reason: "The status of the cluster cannot be read.", isWait: true };
       });
-      const { names, omitted } = planRollingRestart(processes ?? [], this.#order);
-      this.omitted = omitted;
-      const next = names.find((name) => !done.has(name));
+      const next = processes?.find((process) => !done.has(process.name) && isIn(places, process))?.name;
       if (next === undefined && done.size > 0) return;
       if (next === undefined) throw new EarlyEnd("refused", `No node or router is in ${places[0] ?? "the cluster"}.`);
       // A restart would start a process that someone keeps down on purpose.
       if (this.#order.force !== true) await this.#untilCaughtUp(next);
-      await this.#interrupt("restart", next);
+      await this.#interrupt("restart", next, {
+        mayOmit: !places.includes(next) && isOnlyRouter(next, processes ?? []),
+      });
       done.add(next);
     }
   }
 
-  async #interrupt(action: Interruption["action"], target: string): Promise<void> {
+  async #interrupt(action: Interruption["action"], target: string, { mayOmit = false } = {}): Promise<void> {
     const { cluster, wait, onProcess } = this.#deps;
     const { forMs, force = false, id: holder } = this.#order;
-    await this.#untilDone(() => cluster.interrupt({ action, target, forMs, force, holder }));
+    await this.#untilDone(async () => {
+      const answer = await cluster.interrupt({ action, target, forMs, force, holder });
+      if (answer.kind !== "not yet" || !mayOmit) return answer;
+      this.omitted.push(target);
+      return { kind: "done" };
+    });
+    if (this.omitted.includes(target)) return;
     if (forMs !== undefined) await wait(forMs);
     await this.#untilCaughtUp(target);
     if (action === "restart") onProcess?.(target);

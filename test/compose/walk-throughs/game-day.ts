@@ -56,7 +56,7 @@ export const gameDay: WalkThrough = {
       assert.match(await page.innerText("#incident-check"), /^The drill's check passed: /);
       assert.match(
         await download(page, "Download the debrief"),
-        new RegExp(`Time to detect: \\d[^]*## Power loss: ${zone}[^]*you applied "Restart ${zone}"`),
+        new RegExp(`Time to detect: \\d[^]*## Power loss: ${zone}[^]*## Restart ${zone}: (helped|no measurable effect|cannot tell)`),
       );
       assert.match(await readLinkedPage(page, "Open the drill's report"), new RegExp(`${zone} loses power`));
     },

@@ -37,7 +37,12 @@ for (const file of readdirSync(legacyFolder)) {
     );
     const { serviceAssertions: _withService, ...withoutService } = current;
     // The kills of the built-in drills have become silent, whereas those of an old file remain crashes.
-    const steps = current.steps
+    // The built-in rolling restart has become an operation, whereas an old file restarts its three nodes as faults.
+    const restarts = [1, 2, 3].map((number) => ({
+      atMs: undefined,
+      fault: { kind: "restart", target: `node-${number}` },
+    }));
+    const steps = (old.name === "rolling-restart" ? (restarts as Drill["steps"]) : current.steps)
       .filter((step) => !step.needsInstances)
       .map((step) => ({
         ...step,

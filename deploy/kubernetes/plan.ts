@@ -82,7 +82,9 @@ export function planProcess(release: Release, pod: string): ProcessSpec {
         `routers that the release ${release.name} can have.`,
     );
   }
-  const { spec, host } = service;
+  // The Service sends clients to another router, so no port is kept open during a restart.
+  const { clientPorts: _, ...spec } = service.spec;
+  const { host } = service;
   const isNode = spec.kind === "storage-node";
   // A volume outlives a scale-down, so a node that was removed may start on it again.
   const own = isNode ? ["--rejoin"] : publicArguments(release, release.name, [host]);

@@ -78,3 +78,8 @@ test("of two operators only one stops a node, unless the other forces it", async
   await expect("add-node --zone az-1 --dry-run", 1, /The control plane has no quorum/);
   await expect("heal", 0, /node-1 running/);
 });
+
+test("the only router cannot be stopped, but restarts without a failed write", async () => {
+  await eventually(() => expect("stop router-1 --dry-run", 1, /No router besides router-1 serves clients/));
+  await withoutFailure(() => expect("restart router-1", 0, /^router-1 running\n$/));
+});

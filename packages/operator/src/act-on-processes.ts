@@ -23,6 +23,8 @@ export interface ActionOptions extends RegionalMembers {
   readonly target: unknown;
   /** The other side of a cut or heal: a node, a router, a zone or a region. The default is all other processes. */
   readonly from?: unknown;
+  /** Whether the restart of a router keeps its client ports open, where its agent can. */
+  readonly keepsPorts?: boolean;
   /** The request timeout. It must exceed the agent's timeout for a graceful shutdown. */
   readonly timeoutMs: number;
 }
@@ -42,7 +44,13 @@ export async function actOnProcesses(fetchJson: FetchJson, options: ActionOption
   // The agent's `from` lists the other side; `place` is the name that the user gave for that side.
   const place = action === "cut" && from !== undefined ? { place: from } : {};
   const only = sides !== undefined && isRegionName(target) ? { processes: sides.processes } : {};
-  const body = { target, ...place, ...only, ...(sides && { from: sides.peers }) };
+  const body = {
+    target,
+    ...place,
+    ...only,
+    ...(sides && { from: sides.peers }),
+    ...(options.keepsPorts === true && { keepsPorts: true }),
+  };
   const { replies, problems } = await askAgents(fetchJson, options, { method: "POST", path: `/${action}`, body });
   const processes = replies.flatMap((reply) => listAt(reply, "processes") as readonly ActedReport[]);
   if (processes.length === 0 && problems.length === 0) return unknown(target);

@@ -21,6 +21,8 @@ export interface ProcessReport {
   readonly lastExit: string | null;
   /** The last error line before an unexpected exit. The field's name is part of the agent's protocol. */
   readonly lastWords: string | null;
+  /** The ports of a router that a restart with `keepsPorts` keeps open. */
+  readonly clientPorts?: readonly string[];
   /** The last exit by a signal that the agent did not send, as from the kernel when memory runs out. */
   readonly lastCrash?: { readonly at: number; readonly signal: string };
 }

@@ -32,6 +32,8 @@ export interface ProcessView {
   /** The time at which its state began, in milliseconds since 1970; null if no agent reports it. */
   readonly since: number | null;
   readonly pid: number | null;
+  /** Set for a router whose agent keeps its client ports open during a planned restart. */
+  readonly keepsPorts?: boolean;
   /** Whether a reachable agent owns the process, so that it can be killed and restarted. */
   readonly controllable: boolean;
   readonly problem: string | null;

@@ -263,6 +263,7 @@ function processView(
     since: report?.since ?? null,
     pid: report?.pid ?? null,
     controllable: report !== undefined,
+    ...(report?.clientPorts !== undefined && { keepsPorts: true }),
     problem: exitOf(report) ?? response.problem,
     cutOffFrom,
     ...(cutOffFrom.length > 0 && cuts.reachesOtherZone(name) && { isPartlyCutOff: true }),

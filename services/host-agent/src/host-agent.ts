@@ -5,6 +5,7 @@
 //
 //   GET  /processes                                  → a ProcessesReply
 //   POST /start|stop|kill|restart|pause|resume       { target: process or zone } → { target, processes: ActedReport[] }
+//                                                    A restart with `keepsPorts` keeps a router's client ports open
 //   POST /cut                                        { target, from: [process], place? } → the same; blocks traffic in
 //                                                    both directions. `place` is the user's name for `from`.
 //                                                    `processes` narrows the target, for a cut between regions
@@ -43,7 +44,7 @@ import type { Manifest } from "./agent-arguments.ts";
 import { ClaimKeeper } from "./claim-keeper.ts";
 import { damageNode, type DataFault } from "./disk-faults.ts";
 import { FaultManager, deliveredFaultsMax } from "./fault-manager.ts";
-import type { ProcessSpec } from "./processes.ts";
+import type { HeldPorts, ProcessSpec } from "./processes.ts";
 import { readFaultRequest, type FaultRequest } from "./read-fault-request.ts";
 import { ShutdownNotice } from "./shutdown-notice.ts";
 import { createSupervisor, type Supervisor } from "./supervisor.ts";
@@ -54,6 +55,7 @@ export interface HostAgentDeps extends SupervisorDeps {
   readonly fetchJson: FetchJson;
   /** Reads the current manifest. It is absent if the agent has none. */
   readonly readManifest?: () => Pick<Manifest, "run" | "processes">;
+  readonly holdPorts?: (addresses: readonly string[]) => HeldPorts;
   readonly readCpuLimit?: (() => ProcessesReply["cpu"]) | undefined;
 }
 
@@ -274,7 +276,7 @@ class Agent implements HostAgent {
     return results;
   }
 
-  async #inject(request: FaultRequest): Promise<HttpReply | undefined> {
+  async #inject(request: FaultRequest, { keepsPorts = false } = {}): Promise<HttpReply | undefined> {
     const {
       names,
       fault,
@@ -289,9 +291,9 @@ class Agent implements HostAgent {
     }
     const since = this.#deps.clock.wallNow();
     if (isSilent) await Promise.all(names.map((name) => this.#supervisor.powerOff(name)));
+    else if (kind === "restart") await Promise.all(names.map((name) => this.#restart(name, keepsPorts)));
     else if (isProcessAction(kind)) await Promise.all(names.map((name) => this.#supervisor[kind](name)));
     if (kind === "restart") {
-      await Promise.all(names.map((name) => this.#waitForStartup(name)));
       this.#manager.remember({ fault: request.fault, processes: names, since });
     } else {
       await this.#manager.begin(request, since);
@@ -299,8 +301,19 @@ class Agent implements HostAgent {
     return undefined;
   }
 
+  async #restart(name: string, keepsPorts: boolean): Promise<void> {
+    const { clientPorts, state } = this.#supervisor.report(name);
+    const held = keepsPorts && state === "running" && clientPorts ? this.#deps.holdPorts?.(clientPorts) : undefined;
+    try {
+      await this.#supervisor.restart(name, held?.arguments);
+      await this.#waitForStartup(name, { isHealthy: held !== undefined });
+    } finally {
+      await held?.release();
+    }
+  }
+
   async #act(action: ProcessAction | "cut" | "heal", { body }: HttpRequest): Promise<HttpReply> {
-    const { target, from, place, processes: only } = (body ?? {}) as Readonly<Record<string, unknown>>;
+    const { target, from, place, processes: only, keepsPorts } = (body ?? {}) as Readonly<Record<string, unknown>>;
     if (!isTarget(target)) return missingTarget;
     if (from === undefined ? action === "cut" : !isNames(from)) return failure(400, '"from" must be a list of names.');
     const peers = from as readonly string[] | undefined;
@@ -323,7 +336,10 @@ class Agent implements HostAgent {
         action === "cut" && typeof place === "string"
           ? { kind: action, target, from: place }
           : { kind: action, target };
-      const rejection = await this.#inject({ fault, forMs: null, names, peers: action === "cut" ? peers : undefined });
+      const rejection = await this.#inject(
+        { fault, forMs: null, names, peers: action === "cut" ? peers : undefined },
+        { keepsPorts: keepsPorts === true },
+      );
       if (rejection !== undefined) return rejection;
     }
     const processes = this.#changesSince(before, healed).filter(({ name }) => names.includes(name));
@@ -357,7 +373,7 @@ class Agent implements HostAgent {
   }
 
   /** Waits until a started process responds or exits, so that one that fails on start-up is not reported as running. */
-  async #waitForStartup(name: string): Promise<void> {
+  async #waitForStartup(name: string, { isHealthy = false } = {}): Promise<void> {
     const { clock, fetchJson } = this.#deps;
     const giveUpAt = clock.now() + startupTimeoutMs;
     while (clock.now() < giveUpAt) {
@@ -365,7 +381,7 @@ class Agent implements HostAgent {
       if (address === undefined) return;
       const response = await fetchJson(`http://${address}/health`, { timeoutMs: Math.ceil(giveUpAt - clock.now()) });
       // Any other status may come from another program on that port, in which case the process is about to exit.
-      if (response.kind === "reply" && [200, 503].includes(response.status)) return;
+      if (response.kind === "reply" && (response.status === 200 || (response.status === 503 && !isHealthy))) return;
       await new Promise<void>((resolve) => clock.after(pollMs, resolve));
     }
   }

@@ -15,6 +15,8 @@ export interface ProcessSpec {
   readonly arguments: readonly string[];
   /** The host:port of its admin API, which has GET /health and POST /faults. */
   readonly admin?: string;
+  /** The HOST:PORTs of a router that its clients use directly, which a planned restart keeps open. */
+  readonly clientPorts?: readonly string[];
   /** Variables that are added to the agent's own environment. */
   readonly environment?: Readonly<Record<string, string>>;
   /** The file to which its output is appended. By default it goes to the agent's own output. */
@@ -45,6 +47,13 @@ export interface ProcessHandle {
 
 /** The part of a storage node's data that a fault destroys or damages. */
 export type DiskDamage = "everything" | "log" | "database";
+
+/** The client ports of a router during its restart (real-held-ports.ts). */
+export interface HeldPorts {
+  /** The further arguments of the new process, with which it leaves the ports alone until `release`. */
+  readonly arguments: readonly string[];
+  release(): Promise<void>;
+}
 
 export interface Processes {
   /** False on Windows, which has no SIGSTOP and SIGCONT. */

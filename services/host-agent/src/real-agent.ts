@@ -11,6 +11,7 @@ import { startHttpServer } from "@azimuth/operator/http-server.ts";
 import type { Manifest } from "./agent-arguments.ts";
 import { createHostAgent, type HostAgent, type HostAgentDeps } from "./host-agent.ts";
 import { readCpuLimit } from "./real-cpu-limit.ts";
+import { holdPorts } from "./real-held-ports.ts";
 import { holdTwins } from "./twin-ports.ts";
 
 export interface RealAgentDeps extends Omit<HostAgentDeps, "readManifest"> {
@@ -59,7 +60,11 @@ export async function startAgent(
   };
   const agent = createHostAgent(
     // An agent without a manifest has one process, and a container of its own.
-    { ...deps, ...(readManifest ? { readManifest: () => adopt(readManifest()) } : { readCpuLimit }) },
+    {
+      ...deps,
+      holdPorts: (addresses) => holdPorts(deps.clock, addresses),
+      ...(readManifest ? { readManifest: () => adopt(readManifest()) } : { readCpuLimit }),
+    },
     { name, run: manifest.run, specs: manifest.processes, stopLimitMs, restartDelayMs, shutdownOrder },
     ended,
   );

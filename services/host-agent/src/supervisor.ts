@@ -44,7 +44,8 @@ export interface Supervisor {
   pause(name: string): Promise<void>;
   resume(name: string): Promise<void>;
   stop(name: string): Promise<void>;
-  restart(name: string): Promise<void>;
+  /** `furtherArguments` apply to this start only. */
+  restart(name: string, furtherArguments?: readonly string[]): Promise<void>;
   /** Kills or stops the process, and runs `work` before any other command can start it again. */
   whileDown<Result>(name: string, ending: "kill" | "stop", work: (spec: ProcessSpec) => Result): Promise<Result>;
   /** Adds a process in the state "stopped", or replaces the spec with which a known one is next started. */
@@ -125,14 +126,15 @@ export function createSupervisor(deps: SupervisorDeps, config: SupervisorConfig)
     log.info(`process ${state}`, { process: entry.spec.name, pid: entry.handle?.pid ?? null, exit: entry.lastExit });
   };
 
-  const launch = async (entry: Entry): Promise<void> => {
+  const launch = async (entry: Entry, furtherArguments: readonly string[] = []): Promise<void> => {
     entry.restartTimer?.cancel();
     if (isPoweredOff(entry)) await kill(entry);
     if (entry.handle !== undefined) return;
     entry.endsAs = "exited";
     entry.starts++;
     const environment = { ...entry.spec.environment, ...config.environmentOf?.(entry.spec.name) };
-    entry.handle = deps.processes.start({ ...entry.spec, environment }, (exit) => ended(entry, exit));
+    const spec = { ...entry.spec, environment, arguments: [...entry.spec.arguments, ...furtherArguments] };
+    entry.handle = deps.processes.start(spec, (exit) => ended(entry, exit));
     setState(entry, "running");
   };
 
@@ -219,10 +221,10 @@ export function createSupervisor(deps: SupervisorDeps, config: SupervisorConfig)
     pause: (name) => enqueue(name, pause),
     resume: (name) => enqueue(name, resume),
     stop: (name) => enqueue(name, stop),
-    restart: (name) =>
+    restart: (name, furtherArguments) =>
       enqueue(name, async (entry) => {
         await stop(entry);
-        await launch(entry);
+        await launch(entry, furtherArguments);
       }),
     whileDown: (name, ending, work) =>
       enqueue(name, async (entry) => {
@@ -250,7 +252,7 @@ function awaitsRestart({ state, spec }: Entry): boolean {
 
 function reportOf(entry: Entry): ProcessReport {
   const {
-    spec: { name, zone, kind },
+    spec: { name, zone, kind, clientPorts },
     state,
     since,
     starts,
@@ -259,5 +261,17 @@ function reportOf(entry: Entry): ProcessReport {
     lastCrash,
   } = entry;
   const pid = isPoweredOff(entry) ? null : (entry.handle?.pid ?? null);
-  return { name, zone, kind, pid, state, since, starts, lastExit, lastWords, ...(lastCrash && { lastCrash }) };
+  return {
+    name,
+    zone,
+    kind,
+    pid,
+    state,
+    since,
+    starts,
+    lastExit,
+    lastWords,
+    ...(lastCrash && { lastCrash }),
+    ...(clientPorts && { clientPorts }),
+  };
 }

@@ -58,6 +58,8 @@ export interface ServiceSpec {
   readonly kind: "storage-node" | "request-router" | "console" | "gateway";
   /** The address of its admin API. The console and the gateway have none. */
   readonly admin?: string;
+  /** The addresses at which clients reach a router. */
+  readonly clientPorts?: readonly string[];
   readonly arguments: readonly string[];
 }
 
@@ -133,6 +135,7 @@ function routerSpec(
     zone: null,
     kind: "request-router",
     admin: http,
+    clientPorts: [listen, ...Object.values(vpcEndpoints ?? {}).map((port) => listen.replace(/\d+$/, port))],
     arguments: [
       "--name",
       name,

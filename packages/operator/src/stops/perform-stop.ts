@@ -45,6 +45,8 @@ export interface TargetProcess {
   readonly kind: "storage-node" | "request-router" | "gateway";
   /** "serving" includes a process that runs but does not respond to the operator. */
   readonly state: "serving" | "paused" | "down";
+  /** Whether clients can connect to a router throughout its restart, which then needs no permission. */
+  readonly keepsPorts?: boolean | undefined;
 }
 
 export interface ResolvedTarget {
@@ -79,7 +81,7 @@ export async function performStop(cluster: StoppableCluster, request: StopReques
   const started: string[] = [];
   for (let lastReason = "", hasStarted = false; ; await pause(clock)) {
     const { place, processes } = await cluster.resolve(request.target);
-    const serving = processes.filter(isServing);
+    const serving = processes.filter((one) => isServing(one) && !(action === "restart" && one.keepsPorts === true));
     const permission = force ? granted : await askFor(cluster, request, serving);
     if (permission.mayStop) {
       if (dryRun) return { status: 200, body: { target: place, processes: [], problems: [], behind: [] } };

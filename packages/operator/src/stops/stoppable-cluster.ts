@@ -29,7 +29,7 @@ export function stoppableCluster(
     act: (action, target, forMs) =>
       action === "stop" && forMs !== undefined
         ? sendFault(deps, sources, { kind: action, target, forMs })
-        : actOnProcesses(fetchJson, { ...sources, action, target }),
+        : actOnProcesses(fetchJson, { ...sources, action, target, keepsPorts: true }),
     async readinessProblem(name) {
       const member = [...allNodesOf(sources), ...sources.routers].find((each) => each.name === name);
       if (member === undefined) return "It no longer belongs to the cluster.";
@@ -45,11 +45,10 @@ async function resolve({ status }: FaultDeps, sources: FaultSources, target: str
   const table = tableLedBy(target);
   const place = table === undefined ? canonicalPlace(sources, target) : (leaderOf(table, current) ?? target);
   const views = [...(current.regions ?? [current]).flatMap(({ nodes }) => nodes), ...current.routers];
-  const members = processesIn(sources, place).map(({ name, kind }) => ({
-    name,
-    kind,
-    state: stateOf(views.find((view) => view.name === name)?.state),
-  }));
+  const members = processesIn(sources, place).map(({ name, kind }) => {
+    const view = views.find((each) => each.name === name);
+    return { name, kind, state: stateOf(view?.state), keepsPorts: view?.keepsPorts };
+  });
   const gateways = current.others
     .filter(({ name, kind }) => kind === "gateway" && name === place)
     .map(({ name, state }): TargetProcess => ({ name, kind: "gateway", state: stateOf(state) }));

@@ -63,7 +63,7 @@ export function faultRoutes(deps: FaultRouteDeps, sources: FaultSources): Readon
     });
   };
   const act =
-    (action: string): Route =>
+    (action: string, { keepsPorts = false } = {}): Route =>
     async (body) => {
       if (action === "heal") checkHeal(body);
       const { target, from, id } = (body ?? {}) as Readonly<Record<string, unknown>>;
@@ -79,7 +79,7 @@ export function faultRoutes(deps: FaultRouteDeps, sources: FaultSources): Readon
       return observed(action === "restart" ? target : undefined, () =>
         action === "heal" && target === undefined
           ? endFaults(deps, sources, id)
-          : actOnProcesses(fetchJson, { ...sources, action, target, from }),
+          : actOnProcesses(fetchJson, { ...sources, action, target, from, keepsPorts }),
       );
     };
   const plannedStop: Route = (body) =>
@@ -87,7 +87,9 @@ export function faultRoutes(deps: FaultRouteDeps, sources: FaultSources): Readon
       {
         ...stoppableCluster(deps, sources),
         act: (action, target, forMs) =>
-          action === "stop" && forMs !== undefined ? inject({ kind: action, target, forMs }) : act(action)({ target }),
+          action === "stop" && forMs !== undefined
+            ? inject({ kind: action, target, forMs })
+            : act(action, { keepsPorts: true })({ target }),
       },
       readStopRequest(body, deps.random),
     );

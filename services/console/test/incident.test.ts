@@ -228,6 +228,11 @@ test("clients who stay slow after a drain have not recovered while two zones hav
   assert.partialDeepStrictEqual(findRecovery(slowed(record, 400, 20, 90, 4)), { kind: "mitigated", at: 89_000 });
 });
 
+test("faults in two zones never count as masked", () => {
+  const faults = [fault("dead", "az-1"), fault("slow-disk", "node-2")];
+  assert.equal(findRecovery(recordOf({ faults }, [20, 35])).kind, "unexplained");
+});
+
 test("a router neither impairs the replicas of its zone nor repairs them", () => {
   const restarted = { ...fault("dead", "az-1"), ended: 60_000 };
   const actions = [action("restart", "router-1", 40), action("restart", "az-1", 60)];

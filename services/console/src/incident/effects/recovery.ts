@@ -54,10 +54,9 @@ export function findRecovery(record: IncidentRecord, effects: readonly ActionEff
   if (ends.some((end) => Math.abs(end - last.to) <= calmMs / 2)) return { kind: "fault ended", at: last.to };
   // A process that starts again needs some time, so an earlier end may be the reason too.
   const hasEnd = ends.some((end) => end >= last.from && end <= last.to);
-  // Not every second has a request for an impaired partition.
-  const sufferedTo = last.to + (cannotMask(record, last.to) ? calmMs / 2 : 0);
-  const isInDoubt = during(last).some(({ action, outcome }) => outcome === "cannot tell" && action.at <= sufferedTo);
-  const isMasked = !record.isMaskingOff && !faults.some(isOfRequests) && !hasEnd && !isInDoubt;
+  const canMask = !cannotMask(record, last.to);
+  const isInDoubt = during(last).some(({ action, outcome }) => outcome === "cannot tell" && action.at <= last.to);
+  const isMasked = canMask && !faults.some(isOfRequests) && !hasEnd && !isInDoubt;
   return { kind: isMasked ? "masked" : "unexplained", at: last.to };
 }
 

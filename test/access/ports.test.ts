@@ -15,6 +15,8 @@ import { IAM } from "@aws-sdk/client-iam";
 import { programArguments, root } from "@azimuth/local-cluster/installation.ts";
 import { startLocalCluster, stopLocalCluster } from "@azimuth/local-cluster/local-cluster.ts";
 import { readCredentials, readLocalCluster, tlsFolder } from "@azimuth/local-cluster/local-files.ts";
+import { consoleLink } from "@azimuth/cli/cluster/console-access.ts";
+import { canTellCallers } from "@azimuth/foundation/tls/real-caller.ts";
 import { issuedCertificates } from "@azimuth/foundation/tls/real-certificates.ts";
 import { authorityFile } from "@azimuth/foundation/tls/real-tls-folder.ts";
 import { fetchAsOwner } from "../owner-fetch.ts";
@@ -91,7 +93,7 @@ test("by default only the routes of the first version are answered without a cer
   ];
   for (const url of actions) assert.equal(await statusOf(`http://${url}`, { method: "POST" }), 403, url);
   for (const url of [`${agent}/kill`, `${node}/split`])
-    assert.equal(await statusOf(`http://${url}`, { method: "POST" }), 400, url);
+    assert.equal(await statusOf(`http://${url}`, { method: "POST" }), canTellCallers() ? 400 : 403, url);
   const foreign = { ...issuedCertificates(join(directory, "foreign"), ["localhost"])(), ca };
   for (const pair of [{}, foreign]) await assert.rejects(statusOf(`https://${router}/requests`, pair));
   assert.match(await azimuth("faults", "--json"), /\[\]/);
@@ -100,8 +102,7 @@ test("by default only the routes of the first version are answered without a cer
 test(
   "another user of the machine gets the root key neither from the router nor from a node's files",
   {
-    skip:
-      (process.platform !== "linux" || process.getuid?.() !== 0) && "only Linux's superuser can become another user",
+    skip: (!canTellCallers() || process.getuid?.() !== 0) && "only Linux's superuser can become another user",
   },
   async () => {
     const script = `exec 3<>/dev/tcp/${router.replace(":", "/")}
@@ -149,7 +150,7 @@ test("the console's page Access shows denials and explains a request, over HTTPS
   context.after(() => browser.close());
   const page = await browser.newPage({ ignoreHTTPSErrors: true });
   page.setDefaultTimeout(hangMs);
-  await page.goto(`${cluster.console.replace("http", "https")}/#access`);
+  await page.goto(`${consoleLink(cluster, directory).replace("http", "https")}/#access`);
   await page
     .locator("#denials")
     .getByText(/needs aws:SecureTransport/)
@@ -248,7 +249,7 @@ test(
     const url = `https://${outside}:${ports.console}/`;
     const byName = { servername: "localhost", headers: { host: "class.example" } };
     const asked = [statusOf(console), statusOf(console, byName), statusOf(url), statusOf(url, { ...byName, auth })];
-    assert.deepEqual(await Promise.all(asked), [200, 403, 401, 200]);
+    assert.deepEqual(await Promise.all(asked), [canTellCallers() ? 200 : 401, 403, 401, 200]);
   },
 );
 

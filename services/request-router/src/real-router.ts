@@ -11,6 +11,7 @@ import {
   realSourceOpener,
 } from "@azimuth/archive/real-buckets.ts";
 import { createFaultyClock } from "@azimuth/faults/faulty-clock.ts";
+import { KnownNodes } from "@azimuth/cluster/map/real-known-nodes.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { AdminRequest } from "@azimuth/foundation/admin-server.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
@@ -38,7 +39,6 @@ import { createSignalMetrics } from "./metrics/signal-metrics.ts";
 import { createForwarder } from "./other-services/real-forwarder.ts";
 import { createGate } from "./ports/public-key-gate.ts";
 import { openWhenStarted } from "./ports/real-starting-file.ts";
-import { KnownNodes } from "./real-known-nodes.ts";
 import { recordRoutes, replicationRoutes } from "./record/record-routes.ts";
 import { gatewayOf, openRegions } from "./regions/real-regions.ts";
 import { createRequestRouter, type RequestRouter, type RequestRouterDeps } from "./request-router.ts";
@@ -84,10 +84,7 @@ function start(
   if (!config.authentication) log.warn("AUTHENTICATION IS OFF: every request is accepted, whatever its signature");
   const environment = (): Readonly<Record<string, string>> => functionEnvironment(router, args);
   const functions = createRealFunctions(args.functions, { log, environment, scope });
-  const hosts = [listen.host, new URL(args.endpoint).hostname.replace(/^\[|\]$/g, ""), ...args.httpNames];
-  const ownHosts = !args.hasStrictSignatures
-    ? undefined
-    : ownHostsOf({ ...args, ...listen, names: publicNames(hosts), gatewayPort: args.regions?.gatewayPort });
+  const { hosts, ownHosts } = hostsOf(args);
   const regions = openRegions({ clock, random, faults, scope, log, tlsFolder: tls.folder }, args.regions);
   const buckets = { ...args.buckets, scope };
   const isComplete = (): boolean => router.map().isArchiveEncrypted === true;
@@ -172,6 +169,16 @@ function start(
   host.serveAdmin({ ...http, log, routes, tls, names: hosts }, (port) => {
     log.info("request router started", { listen: args.endpoint, http: port });
   });
+}
+
+/** Returns the router's host names and, with strict signatures, those for which a request may be signed. */
+function hostsOf(args: RouterArguments) {
+  const { listen } = args;
+  const hosts = [listen.host, new URL(args.endpoint).hostname.replace(/^\[|\]$/g, ""), ...args.httpNames];
+  const ownHosts = !args.hasStrictSignatures
+    ? undefined
+    : ownHostsOf({ ...args, ...listen, names: publicNames(hosts), gatewayPort: args.regions?.gatewayPort });
+  return { hosts, ownHosts };
 }
 
 /**

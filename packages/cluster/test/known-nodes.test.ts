@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { KnownNodes } from "../src/real-known-nodes.ts";
+import { KnownNodes } from "../src/map/real-known-nodes.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "azimuth-known-"));
 after(() => rmSync(folder, { recursive: true }));

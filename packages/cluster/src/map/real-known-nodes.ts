@@ -1,5 +1,5 @@
-// Remembers the cluster's nodes in a file, for `--known-nodes`. A router finds the cluster through `--members`, which in
-// a container is fixed. Without this file it could not start again once all of those nodes have been replaced.
+// Remembers the cluster's nodes in a file, for `--known-nodes`. A router finds the cluster through `--members`, which
+// in a container is fixed. Without this file it could not start again once all of those nodes have been replaced.
 import { existsSync, readFileSync } from "node:fs";
 import { replaceDurably } from "@azimuth/foundation/disk/real-durability.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";

@@ -30,6 +30,7 @@ const scripts: readonly Job[] = [
 /** The jobs that only `--all` runs. */
 export const fullRunJobs: readonly Job[] = [
   { path: "test/compose/check-readme.ts", stage: "containers", seconds: 550 },
+  { path: "test/compose/check-operations.ts", stage: "containers", seconds: 600 },
   { path: "scripts/mutation/mutate.ts", stage: "mutations", seconds: 150 },
 ];
 

@@ -58,14 +58,13 @@ test("an observation of a drain, a restart and an undo passes, and the events ha
   assert.match(await azimuth("events"), /node-4 is being drained.*node-4 is drained.*has finished.*undid its drain/s);
 });
 
-test("the built-in rolling restart covers every node, and the only router unless it says why not", async () => {
+test("the built-in rolling restart covers every node and router", async () => {
   const { code, output, verdict } = await runDrill("rolling-restart", { folder, where: ["--data", cluster.directory] });
   assert.equal(code, 0, output);
   const { nodes, routers } = await cluster.overview();
   assert.equal(nodes.length, 6);
-  const covered = output.includes("It leaves out router-1") ? nodes : [...nodes, ...routers];
   assert.deepEqual(
     verdict?.faults.filter(({ isOfOperation }) => isOfOperation).flatMap(({ processes }) => processes),
-    covered.map(({ name }) => name),
+    [...nodes, ...routers].map(({ name }) => name),
   );
 });

@@ -88,6 +88,12 @@ export function describeGaps(gaps: readonly Silence[], faults: readonly LoggedFa
       (each) =>
         endsProcess(each.spec.kind) && each.processes.includes(router) && each.began < ended && each.until > began,
     );
+    const isOfOperation = (each: LoggedFault): boolean =>
+      each.operation !== undefined &&
+      fault?.spec.kind === "restart" &&
+      each.began <= fault.began &&
+      each.ended >= fault.began;
+    if (faults.some(isOfOperation)) return "A planned restart";
     return fault && (fault.isByHand || fault.injectedAt === undefined ? "An injected fault" : "The drill itself");
   });
   return [...byCause].map(([cause, own]) => {

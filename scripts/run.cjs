@@ -12,6 +12,7 @@ const child = spawn(node, ["--disable-warning=ExperimentalWarning", ...process.a
 });
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => child.kill(signal));
 child.on("exit", (code, signal) => {
-  if (signal) process.kill(process.pid, signal);
+  // The listener would catch the signal, and this process would exit with 0.
+  if (signal) process.removeAllListeners(signal).kill(process.pid, signal);
   else process.exit(code ?? 1);
 });

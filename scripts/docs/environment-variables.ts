@@ -112,6 +112,8 @@ export const variableSections: readonly VariableSection[] = [
       AZIMUTH_KEY_REFERENCE: "A file that holds the path of the key file once the cluster is encrypted.",
       AZIMUTH_REJOIN: "`1` lets a node that was removed delete its data and join again. See docs/internals/probes.md.",
       AZIMUTH_CUT_FROM: "The processes from which a node or router is partitioned when it starts.",
+      AZIMUTH_KNOWN_NODES: "A file in which a router remembers the nodes that its members lack.",
+      AZIMUTH_OUTPUT_FILE: "The log file that a process's output goes to, and that the process rotates.",
       AZIMUTH_STARTING_FILE: "A file whose existence keeps the client ports of a router or the gateway closed.",
       AZIMUTH_RECORD: "`off` is the same as AZIMUTH_NO_RECORD.",
       AZIMUTH_ROUTERS: "The routers that the console shows, as `NAME=ZONE=HOST:PORT,…` with their admin addresses.",

@@ -46,8 +46,6 @@ const wordsByCommand: Readonly<Record<string, readonly (string | Use)[]>> = {
   "remove-node": ["node-18"],
   encrypt: ["--key-file cluster.key"],
   recover: [{ line: "--from data/archive", ends: /no backup/ }],
-  shift: [{ line: "az-1", ends: /routers/ }],
-  "fault shift": [{ line: "az-1", ends: /routers/ }],
   "pause-replication": [{ line: "us-west-2", ends: noRegion }],
   "replication-lag": [{ line: "us-west-2 --ms 5", ends: noRegion }],
   "fault pause-replication": [{ line: "us-west-2", ends: noRegion }],

@@ -30,8 +30,9 @@ export function createPlacer(state: ControlState, rules: PlacementRules, spaceOf
   const { replicas, ring: shape, ignoresLoad } = rules;
   const members = [...state.nodes.values()].filter((node) => !node.retired);
   const up = members.filter((node) => node.state === "up");
+  const stopping = new Set(state.meta?.stops?.map(({ name }) => name));
   const nodes = [...Map.groupBy(members, ({ zone }) => zone).values()].flatMap((inZone) =>
-    eligibleAmong(inZone, spaceOf),
+    eligibleAmong(inZone, spaceOf, stopping),
   );
   const ring = createRing(nodes, shape);
   const loadByNode = replicaCounts(state);
@@ -59,13 +60,21 @@ export function createPlacer(state: ControlState, rules: PlacementRules, spaceOf
   };
 }
 
-/** Returns the nodes of one zone that may get replicas. A draining node is better than one that takes no writes. */
-function eligibleAmong(nodes: readonly NodeRecord[], spaceOf: SpaceOf): readonly NodeRecord[] {
+/**
+ * Returns the nodes of one zone that may get replicas. A draining node is better than one that takes no writes, because
+ * it is full or has permission to stop.
+ */
+function eligibleAmong(
+  nodes: readonly NodeRecord[],
+  spaceOf: SpaceOf,
+  stopping: ReadonlySet<string>,
+): readonly NodeRecord[] {
   const up = nodes.filter(({ state }) => state === "up");
   if (up.length === 0) return nodes;
   const notFull = up.filter(({ number }) => spaceOf(number) !== "full");
   const draining = nodes.filter(({ number, state }) => state === "draining" && spaceOf(number) === "enough");
-  return [notFull, draining].find((fit) => fit.length > 0) ?? up;
+  const staying = [notFull, draining].map((fit) => fit.filter(({ name }) => !stopping.has(name)));
+  return [...staying, notFull].find((fit) => fit.length > 0) ?? up;
 }
 
 /** Counts the replicas on each node, over all partitions of tables. */

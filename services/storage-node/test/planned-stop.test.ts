@@ -4,6 +4,7 @@ import { test } from "node:test";
 import type { HttpReply } from "@azimuth/operator/http.ts";
 import { stringAt } from "@azimuth/operator/json-fields.ts";
 import { performStop, type StopRequest } from "@azimuth/operator/stops/perform-stop.ts";
+import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import { ProbedCluster } from "./probed-cluster.ts";
 
 let holders = 0;
@@ -72,6 +73,25 @@ test("of two operators who ask at once only one may stop, and a dry run reserves
     assert.equal(cluster.names.filter((name) => cluster.world.isUp(name)).length, 2);
   });
   assert.deepEqual(cluster.failures, []);
+});
+
+test("a table that is created while nodes have permission to stop gets its replicas on the others", async () => {
+  const cluster = new ProbedCluster("new table", { nodesPerZone: 2 });
+  const { world, operator } = cluster;
+  await cluster.run(async () => {
+    world.startAll();
+    for (const name of cluster.names) await cluster.untilReady(name);
+    // These nodes of two zones hold nothing yet, so both may stop.
+    for (const name of ["node-4", "node-5"]) {
+      assert.equal((await operate(cluster, `stop ${name}`, { waitMs: 10_000 })).status, 200);
+    }
+    await cluster.createTable("items");
+    await world.sleep(1000);
+    const { nodes, partitions } = operator.map();
+    const used = partitions.flatMap(({ voters }) => voters.map(nodeOfReplica));
+    const names = nodes.filter(({ number }) => used.includes(number)).map(({ name }) => name);
+    assert.deepEqual(names.toSorted(), ["node-1", "node-2", "node-3", "node-6"]);
+  });
 });
 
 test("operators who restart every zone at once take turns, and no write fails", async () => {
@@ -161,5 +181,20 @@ test("beside a node of version 0.8, operators are refused, and nodes take turns 
     operator.send({ operation: "RegisterNode", name, zone, endpoint, incarnation, protocol: 2 });
     await world.sleep(1000);
     assertRefused(await operate(cluster, "stop node-2"), /^node-1 has permission to stop/);
+  });
+});
+
+test("a drained node of version 0.8 that was switched off holds up no stop", async () => {
+  const cluster = new ProbedCluster("drained", { nodesPerZone: 2 });
+  const { world, operator } = cluster;
+  await cluster.run(async () => {
+    world.startAll();
+    for (const name of cluster.names) await cluster.untilReady(name);
+    await cluster.act("node-4", "drain");
+    world.crashNode("node-4");
+    const { name, zone, endpoint, incarnation } = operator.map().nodes.find((node) => node.name === "node-4")!;
+    operator.send({ operation: "RegisterNode", name, zone, endpoint, incarnation, protocol: 1 });
+    await world.sleep(60_000);
+    assert.equal((await operate(cluster, "stop node-1", { dryRun: true })).status, 200);
   });
 });

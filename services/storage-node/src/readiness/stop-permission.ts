@@ -2,6 +2,7 @@
 // /prepare-stop). The control plane's leader decides (packages/control-plane/src/stops), and without its answer the
 // answer is no.
 import type { ControlClient } from "@azimuth/cluster/control/control-client.ts";
+import { replicaOn } from "@azimuth/cluster/map/replica-fate.ts";
 import type { AskToStopCommand, ReleaseStopCommand } from "@azimuth/model/maintenance/stop-commands.ts";
 import { grantMs } from "@azimuth/control-plane/stops/stop-keeper.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
@@ -74,9 +75,15 @@ export class StopCoordinator {
     });
   }
 
+  /** A drained node does not count. It is never marked as down, even if it has been switched off for good. */
   #outdatedNode(): string | undefined {
-    const nodes = [...this.#deps.view.follower.nodes()];
-    return nodes.find(({ state, protocol = 0 }) => state !== "down" && protocol < askingVersion)?.name;
+    const { follower } = this.#deps.view;
+    const holdsReplica = (node: number): boolean =>
+      [...follower.groups()].some((record) => replicaOn(record, node) !== undefined);
+    return [...follower.nodes()].find(
+      ({ number, state, protocol = 0 }) =>
+        protocol < askingVersion && (state === "up" || (state === "draining" && holdsReplica(number))),
+    )?.name;
   }
 
   #finish(permission: StopPermission): void {

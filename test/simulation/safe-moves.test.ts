@@ -5,11 +5,12 @@ import { test } from "node:test";
 import { describeBlockers, type Blocker } from "@azimuth/cluster/control/blockers.ts";
 import { nodeActionCommand, type ControlCommand, type ControlOutcome } from "@azimuth/cluster/control/commands.ts";
 import { within } from "@azimuth/simulation/checks/within.ts";
+import type { WorldOptions } from "@azimuth/simulation/world/world.ts";
 import { createTable, type WorkloadContext } from "@azimuth/workloads/workload.ts";
 import { startFaultyCluster } from "./faulty-cluster.ts";
 
-async function startCluster(seed: string) {
-  const cluster = await startFaultyCluster(seed, { nodesPerZone: 2, partitionsPerTable: 8 });
+async function startCluster(seed: string, options: Partial<WorldOptions> = {}) {
+  const cluster = await startFaultyCluster(seed, { nodesPerZone: 2, partitionsPerTable: 8, ...options });
   const operator = cluster.world.startOperator();
   await cluster.wait(5000);
   const ask = async (command: ControlCommand): Promise<ControlOutcome> => {
@@ -88,6 +89,24 @@ test("a drain waits for a target whose disk is full, and goes on once that has s
   assert.deepEqual([cluster.heldBy("node-4"), cluster.waitsFor("drain")], [0, ["node-4 full-disk"]]);
   assert.deepEqual(await cluster.failures(25_000), []);
   assert.deepEqual([cluster.heldBy("node-1"), cluster.pending()], [0, []]);
+});
+
+test("a drain begins no copy that would fill its target", async () => {
+  const totalBytes = 2 ** 32;
+  let freeBytes = totalBytes;
+  const spaceOf = (node: string) => ({ totalBytes, freeBytes: node === "node-4" ? freeBytes : totalBytes });
+  const cluster = await startCluster("little space", { spaceOf });
+  await cluster.ask(nodeActionCommand("node-4", "drain"));
+  await cluster.load(8000);
+  freeBytes = cluster.statuses().find(({ name }) => name === "node-4")!.disk!.reserveBytes + 1;
+  await cluster.wait(3000);
+  await cluster.ask(nodeActionCommand("node-4", "use"));
+  await cluster.ask(nodeActionCommand("node-1", "drain"));
+  await cluster.wait(3000);
+  assert.deepEqual([cluster.heldBy("node-1"), cluster.waitsFor("drain")], [8, ["node-4 little-space"]]);
+  freeBytes = totalBytes;
+  await cluster.wait(10_000);
+  assert.equal(cluster.heldBy("node-1"), 0);
 });
 
 test("a table that is created during such a drain avoids the full disk", async () => {

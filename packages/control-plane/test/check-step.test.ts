@@ -67,6 +67,7 @@ const place = (isRepair: boolean): PlannedStep => ({ kind: "place", record, node
 const promote: PlannedStep = { kind: "change-voters", record, add: 4, remove: 3 };
 const transfer: PlannedStep = { kind: "transfer", record, to: 3 };
 const [slow, full] = [{ hasSlowDisk: true }, { lacksSpace: true }];
+const tooLarge = { ofLeader: { bytes: 1000 }, reported: { 4: { spareBytes: 999 } } };
 const relayedBy = (via: number) => ({ links: { heard: [1, 4], relayed: [{ peer: 1, via }] } });
 
 const cases: readonly (readonly [string, Situation, PlannedStep, readonly string[]])[] = [
@@ -99,6 +100,8 @@ const cases: readonly (readonly [string, Situation, PlannedStep, readonly string
   ["a learner that may be promoted stops while a voter is down", { moves: true, down: [2] }, stop(4), ["node-2 down"]],
   ["a replica moves while a zone is down", { down: [2] }, place(false), []],
   ["a replica moves to a full disk", { reported: { 4: full } }, place(false), ["node-4 full-disk"]],
+  ["a replica moves to a disk that it would fill", tooLarge, place(false), ["node-4 little-space"]],
+  ["a lost replica is rebuilt on a disk that it may fill", { ...tooLarge, down: [3] }, place(true), []],
   ["a replica moves to a slow disk", { reported: { 4: slow } }, place(false), ["node-4 slow-disk"]],
   ["a replica moves to a node that may stop", { stopping: 4 }, place(false), ["node-4 stopping"]],
   ["a lost replica is rebuilt on a slow disk", { down: [3], reported: { 4: slow } }, place(true), []],
@@ -175,6 +178,7 @@ const moves: readonly (readonly [string, Situation, readonly string[]])[] = [
   ],
   ["waits for a slow target", { reported: { 4: slow } }, []],
   ["is cancelled if it keeps a split waiting", { reported: { 4: slow }, ofLeader: { splitAt: "8" } }, ["remove 4"]],
+  ["goes on after its own copy has used the free space", tooLarge, ["add-voter 4", "remove 3"]],
   ["is cancelled when its target is full", { reported: { 4: full } }, ["remove 4"]],
   ["is cancelled when its target is drained", { draining: [3, 4] }, ["remove 4"]],
   ["is cancelled by an undo while a node is down", { draining: [], down: [2] }, ["remove 4"]],
@@ -192,3 +196,12 @@ for (const [what, situation, expected] of moves) {
     assert.deepEqual(steps, expected);
   });
 }
+
+test("moves that would fill their target together take turns", () => {
+  const startsWith = (spareBytes: number): number => {
+    const view = viewOf({ draining: [3], ofLeader: { bytes: 1000 }, reported: { 4: { spareBytes } } });
+    for (const partition of [2, 3]) view.state.partitions.set(partition, { ...record, partition });
+    return planReplicas({ ...view, group: () => view.group(1) }).length;
+  };
+  assert.deepEqual([999, 1000, 2999, 3000].map(startsWith), [0, 1, 2, 3]);
+});

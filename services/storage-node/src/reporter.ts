@@ -46,6 +46,7 @@ export interface ReporterDeps {
   identity(): Identity;
   tables(): Iterable<TableDefinition>;
   lacksSpace?(): boolean;
+  spareBytes?(): number | undefined;
   relayedLinks?(): NonNullable<LinkReport["relayed"]>;
   isMasking?(): boolean;
   isShifted?(): boolean;
@@ -146,13 +147,18 @@ export function createReporter(deps: ReporterDeps): Reporter {
   };
 }
 
+/** This much space takes all the replicas that can move to a node at once. */
+const ampleBytes = 2 ** 38;
+
 function healthOf(deps: ReporterDeps): Partial<NodeReport> {
   const { host } = deps;
   const { isDiskSlow = false, slowPeers: slow = [] } = host.slowParts() ?? {};
   const relayed = deps.relayedLinks?.() ?? [];
+  const spareBytes = deps.spareBytes?.() ?? Infinity;
   return {
     ...host.health(),
     ...(deps.lacksSpace?.() === true && { lacksSpace: true }),
+    ...(spareBytes < ampleBytes && { spareBytes }),
     ...(deps.isShifted?.() === true && { isShifted: true }),
     ...(isDiskSlow && { hasSlowDisk: true }),
     links: { heard: host.heardNodes(), ...(slow.length > 0 && { slow }), ...(relayed.length > 0 && { relayed }) },

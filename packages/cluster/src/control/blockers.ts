@@ -15,6 +15,8 @@ export type NodeCause =
   | "behind"
   | "damaged"
   | "full-disk"
+  /** The replica would fill its disk. */
+  | "little-space"
   | "slow-disk"
   | "degraded"
   | "cut-link"
@@ -85,6 +87,8 @@ function describeBlocker({ cause, node, peer, need, partitions }: Blocker): stri
       return `The replica of ${groups} on ${node} is damaged or missing. Wait until it is replaced.`;
     case "full-disk":
       return because("has a full disk", `Free space on ${node}`);
+    case "little-space":
+      return because("has too little free space", `Free space on ${node}`);
     case "slow-disk":
       return because("has a slow disk", `Repair the disk of ${node}`);
     case "degraded":

@@ -117,6 +117,8 @@ export interface NodeReport {
   readonly isDegraded?: boolean;
   /** True if the node's disk is nearly full. It still serves reads, but no replica moves to it. */
   readonly lacksSpace?: boolean;
+  /** The free space above the node's reserve. Absent if it is ample or unknown. */
+  readonly spareBytes?: number;
   /** True while an operator has shifted the leaders away from the node. */
   readonly isShifted?: boolean;
   /** True if the node's syncs take half an election timeout or more, whatever those of its peers take. */

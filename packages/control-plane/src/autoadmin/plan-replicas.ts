@@ -19,7 +19,7 @@ import type { NodeRecord, PartitionRecord } from "@azimuth/cluster/map/cluster-m
 import type { GroupReport } from "@azimuth/cluster/control/node-report.ts";
 import { isBroken, type ClusterView } from "./observations.ts";
 import { command, type Action } from "./action.ts";
-import { checkStep } from "../safety/check-step.ts";
+import { checkStep, hasSpaceFor } from "../safety/check-step.ts";
 import { chooseTarget, isDrained, isRepair } from "./move-targets.ts";
 import { planRebalance } from "./plan-rebalance.ts";
 import { change, isHeldUp, planReplacement, recordMembership, type NextStep } from "./replacement-steps.ts";
@@ -28,11 +28,18 @@ import type { MoveCause } from "@azimuth/cluster/events/cluster-event.ts";
 /** The kinds of replacement that the limit on concurrent ones still allows. */
 type Allowance = "all" | "repairs" | "none";
 
+/** A replica that is being copied to a node. */
+interface Arrival {
+  readonly record: PartitionRecord;
+  readonly node: number;
+}
+
 export function planReplicas(view: ClusterView): readonly Action[] {
   const actions: Action[] = [];
   const records = view.state.groups();
   const ring = createRing(view.liveNodes, view.options.ring);
   const stepByRecord = new Map<PartitionRecord, NextStep>();
+  const arrivals: Arrival[] = [];
   let [inProgress, heldUp] = [0, 0];
   for (const record of records) {
     if (record.replacing === undefined) continue;
@@ -41,6 +48,7 @@ export function planReplicas(view: ClusterView): readonly Action[] {
     // A group without a quorum may never finish its change, so it does not count against the limit.
     if (view.group(record.partition).leader === undefined) continue;
     inProgress++;
+    arrivals.push({ record, node: nodeOfReplica(record.replacing.add) });
     if (isHeldUp(step) && !isRepair(view, { record, remove: record.replacing.remove })) heldUp++;
   }
   const { replacementsMax } = view.options;
@@ -48,13 +56,24 @@ export function planReplicas(view: ClusterView): readonly Action[] {
     const allowance = inProgress < replacementsMax ? "all" : inProgress - heldUp < replacementsMax ? "repairs" : "none";
     const { action } = stepByRecord.get(record) ?? { action: planWithoutReplacement(view, record, ring, allowance) };
     if (action === undefined) continue;
-    if (isStart(action)) inProgress++;
+    if (action.kind === "command" && action.command.operation === "StartReplacement") {
+      const { node, remove } = action.command;
+      if (!isRepair(view, { record, remove }) && !fitsBeside(view, { record, node }, arrivals)) continue;
+      inProgress++;
+      arrivals.push({ record, node });
+    }
     actions.push(action);
   }
   const isMoving = [...stepByRecord.keys()].some((record) => !hasLostQuorum(view, record));
   const mayRebalance = view.options.ignoresLoad !== true && !isMoving && !actions.some(isStart);
   if (mayRebalance) actions.push(...planRebalance(view, ring));
   return actions;
+}
+
+/** Copies that each fit on a node could fill its disk together, so they then take turns. */
+function fitsBeside(view: ClusterView, { record, node }: Arrival, arrivals: readonly Arrival[]): boolean {
+  const others = arrivals.filter((arrival) => arrival.node === node).map((arrival) => arrival.record);
+  return others.length === 0 || hasSpaceFor(view, node, [record, ...others]);
 }
 
 /**

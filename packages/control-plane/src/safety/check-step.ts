@@ -5,6 +5,7 @@
 // quorum that is fast enough to finish it. A node that has permission to stop counts as down.
 import { mergeBlockers, type Need, type Blocker, type PartitionCause } from "@azimuth/cluster/control/blockers.ts";
 import type { PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
+import { replicaOn } from "@azimuth/cluster/map/replica-fate.ts";
 import { unreachable } from "@azimuth/foundation/assert.ts";
 import { nodeOfReplica, replicaIdOf } from "@azimuth/replication/host-api.ts";
 import type { ClusterView } from "../autoadmin/observations.ts";
@@ -120,9 +121,19 @@ function checkPlacement(view: ClusterView, { record, node, remove, isRepair }: P
   if (view.state.nodes.get(node)?.state === "draining") defects.push({ effect: "unusable", cause: "draining", node });
   const unfit = defects.filter(({ effect }) => !isRepair || effect !== "slow");
   if (unfit.length > 0 || isRepair) return blockersOf(view, record.partition, "replica", unfit);
+  // A copy that fills the disk would be cancelled, and begun again. One that has begun already uses some of the space.
+  if (replicaOn(record, node) === undefined && !hasSpaceFor(view, node, [record])) {
+    return blockersOf(view, record.partition, "replica", [{ effect: "full", cause: "little-space", node }]);
+  }
   // A copy that could not become a voter would only be a burden.
   const add = replicaIdOf(0, node);
   return checkVoterChange({ view, future: add }, { record, add, remove });
+}
+
+/** Returns whether a node can take replicas of these groups. Their sizes are those before compression. */
+export function hasSpaceFor(view: ClusterView, node: number, records: readonly PartitionRecord[]): boolean {
+  const bytes = records.reduce((sum, { partition }) => sum + (view.group(partition).leader?.bytes ?? 0), 0);
+  return bytes <= (view.observations.reports.get(node)?.report.spareBytes ?? Infinity);
 }
 
 function checkVoterChange(situation: Situation, change: Omit<VoterChange, "kind">): readonly Blocker[] {

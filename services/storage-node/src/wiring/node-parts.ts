@@ -198,6 +198,7 @@ function wireReporter(context: NodeContext, host: NodeReplicationHost, idleRepor
     identity: context.identity,
     tables: () => context.follower.tables(),
     lacksSpace: () => (context.opened()?.diskGuard?.status()?.room ?? "enough") !== "enough",
+    spareBytes: () => context.opened()?.diskGuard?.spareBytes,
     relayedLinks: () =>
       (context.relays?.relayedLinks() ?? [])
         .map(({ peer, via }) => ({ peer: context.names.numberOf(peer), via: context.names.numberOf(via) }))

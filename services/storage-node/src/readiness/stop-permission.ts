@@ -75,7 +75,7 @@ export class StopCoordinator {
     });
   }
 
-  /** A drained node does not count. It is never marked as down, even if it has been switched off for good. */
+  /** A drained node does not count. It is never marked as down, even if it has been switched off permanently. */
   #outdatedNode(): string | undefined {
     const { follower } = this.#deps.view;
     const holdsReplica = (node: number): boolean =>

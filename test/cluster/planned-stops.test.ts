@@ -31,7 +31,8 @@ async function azimuth(words: string): Promise<{ readonly code: number; readonly
   let text = "";
   const print = (printed: string): void => void (text += printed);
   const invocation = findInvocation({ root, isCheckout, workingDirectory: cluster.directory, environment: {} });
-  const terminal = { print, warn: print, ask: undefined, colour: false, columns: undefined };
+  const warn = (message: string): void => print(`azimuth: ${message}\n`);
+  const terminal = { print, warn, ask: undefined, colour: false, columns: undefined };
   const context = { ...terminal, invocation, environment: {}, now: () => Date.now() };
   const code = await runCommandLine(context, [...words.split(" "), "--data", cluster.directory]);
   return { code, text };
@@ -62,7 +63,7 @@ test("with a zone down, a stop waits, says why, and is refused", async () => {
     await eventually(() => expect("status", 0, /The restart of node-1 is waiting\. node-2 does not respond/));
     await expect("restart az-2", 0, /^node-2 running\n$/);
     const { code, text } = await waiting;
-    assert.match(text, /^Waiting to restart node-1\. node-2 does not respond[^]*\nnode-1 running\n$/);
+    assert.match(text, /^azimuth: Waiting to restart node-1\. node-2 does not respond[^]*\nnode-1 running\n$/);
     assert.equal(code, 0);
   });
 });

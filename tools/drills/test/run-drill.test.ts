@@ -695,6 +695,25 @@ test("an operation that is refused or never finishes is no pass, and does not hi
   assert.deepEqual([refused.outcome, refused.why], ["none", "Removal of node-1 was refused: node-1 is in use."]);
 });
 
+test("an operation that changes nothing is no pass", async () => {
+  const whyOf = async (...steps: Drill["steps"]) => (await cluster(mockOperations()).run(drillOf(...steps))).why;
+  const drain = operation("drain", "node-1");
+  assert.equal(await whyOf(drain, drain), "Drain of node-1 was refused: node-1 is already drained.");
+  assert.equal(
+    await whyOf(drain, operation("undo", "node-2")),
+    "Undo of the drain of node-2 was refused: node-2 is not drained.",
+  );
+});
+
+test("a drain that someone else undoes ends at once, and the drill does not claim to have undone it", async () => {
+  const { more } = mockOperations({ blocker: "node-2 is down." });
+  const { clock, run } = cluster({ more });
+  clock.after(3_000, () => void more.operations.request("node-1", "use", false));
+  const { why, notes } = await run(drillOf(operation("drain", "node-1")));
+  assert.equal(why, "Drain of node-1 did not finish: It was undone.");
+  assert.doesNotMatch(notes.join(), /into service/);
+});
+
 test("a step may undo a drain that is still waiting", async () => {
   const { more, requests } = mockOperations({ blocker: "node-2 is down." });
   const drill = drillOf(operation("drain", "node-1"), { ...operation("undo", "node-1"), atMs: 4_000 });

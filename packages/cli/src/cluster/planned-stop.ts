@@ -61,7 +61,7 @@ export async function runPlannedStop(context: CommandContext, command: PlannedSt
 
 /** Returns the response of the action. Throws if it is still unsafe after `request.waitMs`. */
 export async function stopWhenSafe(
-  { print, now }: Pick<CommandContext, "print" | "now">,
+  { print, warn, now }: Pick<CommandContext, "print" | "warn" | "now">,
   cluster: Pick<ClusterClient, "plannedStop">,
   request: StopRequest,
   report?: (progress: OperationProgress) => Promise<void>,
@@ -82,7 +82,8 @@ export async function stopWhenSafe(
     const isLate = now() >= deadline;
     if (isLate || reason !== lastReason) await report?.({ state: isLate ? "refused" : "waiting", reason });
     if (isLate) throw new CommandError(`It is not safe to ${what} now. ${reason} ${overrideAdvice}`);
-    if (reason !== lastReason) print(`Waiting to ${what}. ${reason}\n`);
+    // Scripts read the result from standard output, and any election can cause a short wait.
+    if (reason !== lastReason) warn(`Waiting to ${what}. ${reason}`);
     lastReason = reason;
   }
 }

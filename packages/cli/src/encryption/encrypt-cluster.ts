@@ -30,6 +30,7 @@ export function encryptCluster(
   { keyFile, force, dryRun }: Safety & { readonly keyFile: string | undefined },
 ): Promise<void> {
   const { directory, print } = deps;
+  const terminal = { ...deps, warn: (message: string) => print(`${message}\n`) };
   return withPlan(deps, async (cluster) => {
     rejectEncryptionInMemory(cluster);
     if (cluster.regions !== undefined) {
@@ -45,7 +46,7 @@ export function encryptCluster(
     const request = { action: "restart", holder: randomUUID(), force, dryRun, waitMs: permissionMs } as const;
     const plain = cluster.nodes.map(({ name }) => name).filter((name) => !hasDataKey(join(directory, name)));
     if (dryRun) {
-      for (const target of plain) await stopWhenSafe(deps, client, { ...request, target });
+      for (const target of plain) await stopWhenSafe(terminal, client, { ...request, target });
       const answer =
         plain.length === 0 ? "No node has to restart" : `It is safe to restart ${listText(plain)} in turn now`;
       return print(`${answer}. Nothing was changed.\n`);
@@ -55,7 +56,7 @@ export function encryptCluster(
     const leftByCrashes = existsSync(unfinished) ? readdirSync(unfinished) : [];
     for (const { name } of cluster.nodes) {
       if (plain.includes(name)) {
-        const response = await stopWhenSafe(deps, client, { ...request, target: name });
+        const response = await stopWhenSafe(terminal, client, { ...request, target: name });
         if (response.status !== 200)
           throw new CommandError(textsAt(response.body, "problems", "")[0] ?? errorOf(response));
       }

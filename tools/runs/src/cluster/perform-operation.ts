@@ -74,6 +74,7 @@ export interface OperationOrder {
 
 export const withinMsDefault = 600_000;
 const pollMs = 250;
+const mapLagMs = 2_000;
 /** A shorter wait is part of the normal course, and is not reported. */
 const quietWaitMs = 2_000;
 
@@ -105,6 +106,10 @@ export function describeOmission(omitted: readonly string[]): string | undefined
   return omitted.length === 0
     ? undefined
     : `It leaves out ${listText(omitted)}, because no other router could serve the clients meanwhile.`;
+}
+
+function isDrained({ state, replicas }: MappedNode): boolean {
+  return state === "draining" && replicas === 0;
 }
 
 class EarlyEnd extends Error {
@@ -140,12 +145,11 @@ class OperationRun {
       case "add":
         return this.#add(targets);
       case "drain":
-        for (const name of targets) await this.#request(name, "drain");
+        await this.#requestAll("drain", isDrained, "already drained");
         for (const name of targets) await this.#untilEmpty(name);
         return;
       case "undo":
-        for (const name of targets) await this.#request(name, "use");
-        return;
+        return this.#requestAll("use", ({ state }) => state !== "draining", "not drained");
       case "remove":
         for (const name of targets) {
           await this.#request(name, "remove");
@@ -159,6 +163,28 @@ class OperationRun {
       case "rolling-restart":
         return this.#restartInTurn(targets);
     }
+  }
+
+  /**
+   * Requests that change nothing count as refused, because they show nothing to be harmless. They are still sent, in
+   * case the map was out of date.
+   */
+  async #requestAll(action: "drain" | "use", isUnchanged: (node: MappedNode) => boolean, state: string): Promise<void> {
+    const { targets } = this.#order;
+    const isIdle = await this.#staysSo(targets, isUnchanged);
+    for (const name of targets) await this.#request(name, action);
+    if (isIdle) throw new EarlyEnd("refused", `${listText(targets)} ${targets.length === 1 ? "is" : "are"} ${state}.`);
+  }
+
+  /** Returns whether the nodes meet a condition for longer than the copy of the map on a node usually lags. */
+  async #staysSo(names: readonly string[], holds: (node: MappedNode) => boolean): Promise<boolean> {
+    const { cluster, now, wait, findCancellation } = this.#deps;
+    for (const until = now() + mapLagMs; findCancellation() === undefined; await wait(pollMs)) {
+      const nodes = await cluster.listNodes();
+      if (!names.every((name) => nodes?.some((node) => node.name === name && holds(node)))) return false;
+      if (now() >= until) return true;
+    }
+    return false;
   }
 
   async #add(zones: readonly string[]): Promise<void> {
@@ -193,9 +219,15 @@ class OperationRun {
 
   async #untilEmpty(name: string): Promise<void> {
     const { cluster } = this.#deps;
+    // The first reads of the map may be older than the request.
+    let hasBegun = false;
     await this.#until(async () => {
       const node = (await cluster.listNodes())?.find((each) => each.name === name);
-      if (node?.state === "draining" && node.replicas === 0) return undefined;
+      if (node !== undefined && isDrained(node)) return undefined;
+      if (hasBegun && node?.state === "up" && (await this.#staysSo([name], ({ state }) => state === "up"))) {
+        throw new EarlyEnd("abandoned", "It was undone.");
+      }
+      hasBegun ||= node?.state === "draining";
       const wait = await cluster.findDrainWait(name);
       const left = node === undefined ? `The state of ${name} is unknown.` : `${name} still holds replicas.`;
       return { reason: wait ?? left, isWait: wait !== undefined };

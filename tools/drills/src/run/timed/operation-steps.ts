@@ -104,6 +104,8 @@ export class OperationSteps {
               },
               { id: name, change: "undo", targets: [name], withinMs: undoMsMax },
             );
+      // The drain was refused, or someone else has undone it or removed the node.
+      if (state === "refused") continue;
       this.#addNote(
         state === "finished"
           ? `The drill has put ${name} back into service at its end.`

@@ -522,6 +522,8 @@ class GroupZero implements ControlPlane {
     if (this.#machine.state.meta === undefined) return this.#bootstrapIfNew();
     this.#autoadmin.run(this.#machine.state);
     if (this.#machine.state.meta.stops === undefined) return;
+    // A release that is queued behind a request would end the permission which that request renews.
+    if (this.#queue.some(({ command }) => command.operation === "AskToStop")) return;
     for (const release of this.#stops.plan()) this.#accept(release, () => {});
   }
 }

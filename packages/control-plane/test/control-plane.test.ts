@@ -8,6 +8,7 @@ import type { ControlResponse } from "@azimuth/cluster/control/commands.ts";
 import { createControlPlane, type ControlPlane } from "../src/control-plane.ts";
 import { ChangeHistory } from "../src/state/map-view.ts";
 import { defaultAutoadminOptions } from "../src/autoadmin/observations.ts";
+import { grantMs } from "../src/stops/stop-keeper.ts";
 import { FakeCluster, newTable } from "./fake-cluster.ts";
 import { FakeControlGroup } from "./fake-control-group.ts";
 import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
@@ -56,6 +57,27 @@ test("commands that wait when leadership is lost are redirected to the new leade
   cluster.control.elect(2);
   cluster.clock.advance(5);
   assert.deepEqual(answers, [{ status: "not-leader", leader: 2 }]);
+});
+
+test("a permission to stop that is renewed at the moment of its expiry is not released", () => {
+  const cluster = new FakeCluster({ seed: 6, zones: three });
+  const { clock, plane } = cluster;
+  const answers: string[] = [];
+  const ask = (holder: string): void =>
+    plane.handle({ operation: "AskToStop", nodes: [], routers: ["router-1"], holder }, (answer) =>
+      answers.push(answer.status === "ok" ? (answer.outcome.refused?.type ?? "granted") : answer.status),
+    );
+  // The nodes fall silent, so that a command waits for no report.
+  clock.advance(5000);
+  ask("one");
+  clock.advance(grantMs - 100);
+  // After a pause of the process, the next plan runs between the command's arrival and its decision.
+  clock.pause(600);
+  ask("one");
+  clock.advance(100);
+  ask("other");
+  clock.advance(100);
+  assert.deepEqual(answers, ["granted", "granted", "StopUnsafe"]);
 });
 
 test("the state is the same after a restart as before it", () => {

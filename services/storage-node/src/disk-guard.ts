@@ -44,6 +44,8 @@ export interface DiskGuardDeps {
   readonly node: number;
   nameOf(node: number): string | undefined;
   status(group: number): Pick<GroupStatus, "config" | "progress"> | undefined;
+  /** Returns the nodes that have sent a message within an election timeout. */
+  heardNodes(): readonly number[];
   /** Returns the size of this node's replicas. */
   dataBytes(): number;
   /** Called with the status after each measurement. */
@@ -152,7 +154,11 @@ export function createDiskGuard(deps: DiskGuardDeps): DiskGuard {
         progress,
       } = status;
       const full = voters.filter((replica) => mustWait(spaceOf(nodeOfReplica(replica)), growth));
-      const silent = progress.filter(({ active, isAwaited }) => !active && !isAwaited).map(({ replica }) => replica);
+      // The leader of an idle group does not notice that a follower has gone.
+      const heard = deps.heardNodes();
+      const silent = progress
+        .filter(({ replica, active, isAwaited }) => !isAwaited && !(active && heard.includes(nodeOfReplica(replica))))
+        .map(({ replica }) => replica);
       const available = voters.filter((replica) => !full.includes(replica) && !silent.includes(replica));
       if (full.length === 0 || available.length * 2 > voters.length) return undefined;
       return reasonFor(full.map(nodeOfReplica).map((node) => deps.nameOf(node) ?? `node ${node}`));

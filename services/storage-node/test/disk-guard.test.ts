@@ -184,6 +184,7 @@ test("one full disk rejects no write while a new leader waits for the other foll
       node: 1,
       nameOf: (node: number) => nodes[node - 1],
       status: () => ({ config: { voters: [1, 2, 3] }, progress }),
+      heardNodes: () => [2],
     } as never);
     guard.received({ node: 2, room: "spent" });
     return guard.rejection(1, "new");

@@ -358,6 +358,7 @@ function wireDiskGuard(context: NodeContext, host: NodeReplicationHost): DiskGua
       node,
       nameOf,
       status: (group) => host.status(group),
+      heardNodes: () => host.heardNodes(),
       dataBytes: () => [...context.partitions()].reduce((sum, { storedBytes }) => sum + storedBytes, 0),
       measured: createReclaimer(engine, context.partitions),
       broadcast: (freeSpace) => {

@@ -56,6 +56,14 @@ test("a forced stop costs the quorum, and one that is never safe leaves no verdi
   assert.match(problems[0]!, /Stop of node-1 did not finish: It was given up after 5 s\. .*quorum/);
 });
 
+test("the stop of a node that is already down leaves no verdict", async () => {
+  const { outcome, problems } = await run(
+    "[{ fault: kill, target: node-2, for: 8s }, { at: 2s, node: stop, target: node-2, for: 1s }]",
+  );
+  assert.equal(outcome, "none");
+  assert.match(problems[0]!, /node-2 was already down/);
+});
+
 test("an operation that is written as a fault gets its right form", () => {
   assert.throws(
     () => drillOf("steps: [{ fault: drain, target: node-4 }]"),

@@ -103,6 +103,8 @@ export function parseOperationReport(body: unknown): OperationReport | undefined
 /** Returns how a planned stop or restart has ended, from the response to its last attempt. */
 export function endOfStop({ status, body }: HttpReply): OperationProgress {
   const [reason] = [stringAt(body, "error") ?? [], textsAt(body, "problems", ""), textsAt(body, "behind", "")].flat();
+  const unchanged = stringAt(body, "unchanged");
+  if (status === 200 && unchanged !== null) return { state: "refused", reason: unchanged };
   if (status === 200 && reason === undefined) return { state: "finished" };
   return { state: status >= 400 && status < 500 ? "refused" : "abandoned", reason };
 }

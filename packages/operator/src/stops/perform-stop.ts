@@ -30,6 +30,8 @@ export interface StopRequest {
 export interface StopReply {
   /** A sentence for each restarted process that had not caught up in time. */
   readonly behind: readonly string[];
+  /** A sentence if the target of a stop was already down. Such a stop does not show that stopping is harmless. */
+  readonly unchanged?: string;
 }
 
 /** The body of a response with status 409. */
@@ -85,7 +87,11 @@ export async function performStop(cluster: StoppableCluster, request: StopReques
     const permission = force ? granted : await askFor(cluster, request, serving);
     if (permission.mayStop) {
       if (dryRun) return { status: 200, body: { target: place, processes: [], problems: [], behind: [] } };
-      return execute(cluster, request, { place, processes: serving });
+      const reply = await execute(cluster, request, { place, processes: serving });
+      const wasDown = action === "stop" && processes.length > 0 && processes.every(({ state }) => state === "down");
+      return wasDown
+        ? { ...reply, body: { ...(reply.body as object), unchanged: `${place} was already down.` } }
+        : reply;
     }
     // A start harms nothing, and may restore the quorum that the rest of the restart waits for.
     if (action === "restart" && !dryRun && !hasStarted && processes.some(({ state }) => state === "down")) {

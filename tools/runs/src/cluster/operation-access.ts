@@ -53,6 +53,8 @@ export function stopRequestOf(request: Interruption): StopRequest {
 /** A stop whose result is unknown is not repeated, because that could restart a process twice. */
 export function answerToStop(reply: HttpReply): Answer {
   const answer = answerOf(reply);
+  const unchanged = stringAt(reply.body, "unchanged");
+  if (answer.kind === "done" && unchanged !== null) return { kind: "refused", reason: unchanged };
   return answer.kind === "unknown" ? { kind: "failed", reason: answer.reason } : answer;
 }
 

@@ -1,6 +1,8 @@
 // Planned stops on real processes, by the commands that people type, while a client writes.
 // services/storage-node/test/planned-stop.test.ts has the other cases, on virtual time.
 import assert from "node:assert/strict";
+import { once } from "node:events";
+import { connect } from "node:net";
 import { after, before, test } from "node:test";
 import { PutItemCommand, type DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { runCommandLine } from "@azimuth/cli/command-line.ts";
@@ -16,8 +18,7 @@ let db: DynamoDBClient;
 
 before(async () => {
   cluster = await startTestCluster();
-  // On a busy machine, the moments in which a restarted router takes over its port can outlast three attempts.
-  db = createClient(cluster.endpoint, { maxAttempts: 6 });
+  db = createClient(cluster.endpoint, { maxAttempts: 3 });
   await createTable(db, TableName);
 });
 
@@ -83,5 +84,13 @@ test("of two operators only one stops a node, unless the other forces it", async
 
 test("the only router cannot be stopped, but restarts without a failed write", async () => {
   await eventually(() => expect("stop router-1 --dry-run", 1, /No router besides router-1 serves clients/));
-  await withoutFailure(() => expect("restart router-1", 0, /^router-1 running\n$/));
+  // Without retries, a connection shows even a moment in which the port is closed.
+  const attempts: Promise<unknown>[] = [];
+  const timer = setInterval(() => {
+    const socket = connect({ host: "127.0.0.1", port: Number(new URL(cluster.endpoint.url).port) });
+    const outcome = once(socket, "connect").then(() => [], String);
+    attempts.push(outcome.finally(() => socket.destroy()));
+  }, 20);
+  await withoutFailure(() => expect("restart router-1", 0, /^router-1 running\n$/)).finally(() => clearInterval(timer));
+  assert.deepEqual((await Promise.all(attempts)).flat(), []);
 });

@@ -44,7 +44,7 @@ import type { Manifest } from "./agent-arguments.ts";
 import { ClaimKeeper } from "./claim-keeper.ts";
 import { damageNode, type DataFault } from "./disk-faults.ts";
 import { FaultManager, deliveredFaultsMax } from "./fault-manager.ts";
-import type { HeldPorts, ProcessSpec } from "./processes.ts";
+import type { Channel, HeldPorts, ProcessSpec } from "./processes.ts";
 import { readFaultRequest, type FaultRequest } from "./read-fault-request.ts";
 import { ShutdownNotice } from "./shutdown-notice.ts";
 import { createSupervisor, type Supervisor } from "./supervisor.ts";
@@ -55,7 +55,7 @@ export interface HostAgentDeps extends SupervisorDeps {
   readonly fetchJson: FetchJson;
   /** Reads the current manifest. It is absent if the agent has none. */
   readonly readManifest?: () => Pick<Manifest, "run" | "processes">;
-  readonly holdPorts?: (addresses: readonly string[]) => HeldPorts;
+  readonly holdPorts?: (addresses: readonly string[], channel: Channel | undefined) => Promise<HeldPorts>;
   readonly readCpuLimit?: (() => ProcessesReply["cpu"]) | undefined;
 }
 
@@ -95,6 +95,7 @@ class Agent implements HostAgent {
   readonly #manager: FaultManager;
   readonly #claim: ClaimKeeper;
   readonly #notice: ShutdownNotice;
+  #lastHandOver: Promise<void> = Promise.resolve();
   /** The address of each process's admin API, by name. */
   #adminOf: ReadonlyMap<string, string | undefined>;
 
@@ -291,7 +292,7 @@ class Agent implements HostAgent {
     }
     const since = this.#deps.clock.wallNow();
     if (isSilent) await Promise.all(names.map((name) => this.#supervisor.powerOff(name)));
-    else if (kind === "restart") await Promise.all(names.map((name) => this.#restart(name, keepsPorts)));
+    else if (kind === "restart") await Promise.all(names.map((name) => this.#restartInTurn(name, keepsPorts)));
     else if (isProcessAction(kind)) await Promise.all(names.map((name) => this.#supervisor[kind](name)));
     if (kind === "restart") {
       this.#manager.remember({ fault: request.fault, processes: names, since });
@@ -301,14 +302,25 @@ class Agent implements HostAgent {
     return undefined;
   }
 
+  /** A second restart waits for the first, whose new router has no sockets to lend until then. */
+  #restartInTurn(name: string, keepsPorts: boolean): Promise<void> {
+    const { clientPorts, state } = this.#supervisor.report(name);
+    if (!keepsPorts || clientPorts === undefined || state === "paused") return this.#restart(name, false);
+    const restart = this.#lastHandOver.then(() => this.#restart(name, true));
+    this.#lastHandOver = restart.catch(() => undefined);
+    return restart;
+  }
+
   async #restart(name: string, keepsPorts: boolean): Promise<void> {
     const { clientPorts, state } = this.#supervisor.report(name);
-    const held = keepsPorts && state === "running" && clientPorts ? this.#deps.holdPorts?.(clientPorts) : undefined;
+    const { channel } = this.#supervisor.handleOf(name) ?? {};
+    const isHeld = keepsPorts && state === "running" && clientPorts !== undefined;
+    const held = isHeld ? await this.#deps.holdPorts?.(clientPorts, channel) : undefined;
     try {
       await this.#supervisor.restart(name, held?.arguments);
       await this.#waitForStartup(name, { isHealthy: held !== undefined });
     } finally {
-      await held?.release();
+      await held?.release(this.#supervisor.handleOf(name));
     }
   }
 

@@ -43,6 +43,16 @@ export interface ProcessHandle {
   readonly pid: number | undefined;
   /** Sends a signal. Returns false if the process has already exited. */
   signal(signal: Signal): boolean;
+  /** Only a process of its own with `clientPorts` has one. */
+  readonly channel?: Channel;
+}
+
+/** Node's IPC channel to a process. A message can carry the handle of a socket. */
+export interface Channel {
+  send(message: object, handle: unknown, sent: (error: Error | null) => void): unknown;
+  on(event: "message", listener: (message: unknown, handle: unknown) => void): this;
+  off(event: "message", listener: (message: unknown, handle: unknown) => void): this;
+  once(event: "disconnect", listener: () => void): this;
 }
 
 /** The part of a storage node's data that a fault destroys or damages. */
@@ -52,7 +62,8 @@ export type DiskDamage = "everything" | "log" | "database";
 export interface HeldPorts {
   /** The further arguments of the new process, with which it leaves the ports alone until `release`. */
   readonly arguments: readonly string[];
-  release(): Promise<void>;
+  /** `successor` is undefined if the new process has already ended. */
+  release(successor: ProcessHandle | undefined): Promise<void>;
 }
 
 export interface Processes {

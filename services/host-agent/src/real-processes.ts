@@ -39,9 +39,10 @@ function start(spec: ProcessSpec, exited: (exit: ProcessExit) => void): ProcessH
 function spawnChild(spec: ProcessSpec): Child {
   const { logFile } = spec;
   const env = { ...process.env, ...spec.environment };
+  const channel = spec.clientPorts === undefined ? [] : (["ipc"] as const);
   if (logFile === undefined) {
     const child = spawn(spec.command, [...spec.arguments], {
-      stdio: ["ignore", "inherit", "pipe"],
+      stdio: ["ignore", "inherit", "pipe", ...channel],
       env,
       windowsHide: true,
     });
@@ -51,7 +52,7 @@ function spawnChild(spec: ProcessSpec): Child {
   try {
     const { size } = fstatSync(output);
     const child = spawn(spec.command, [...spec.arguments], {
-      stdio: ["ignore", output, output],
+      stdio: ["ignore", output, output, ...channel],
       env: { ...env, [outputFileVariable]: logFile },
       windowsHide: true,
     });
@@ -113,7 +114,11 @@ function follow(spec: ProcessSpec, started: Child, exited: (exit: ProcessExit) =
     failure = (error as Error).message;
     child.kill("SIGKILL");
   }
-  return { pid: child.pid, signal: (signal) => !gone && child.kill(signal) };
+  return {
+    pid: child.pid,
+    signal: (signal) => !gone && child.kill(signal),
+    ...(child.connected && { channel: child }),
+  };
 }
 
 function writePid(path: string, pid: number): void {

@@ -35,6 +35,7 @@ export interface Supervisor {
   report(name: string): ProcessReport;
   /** Returns whether the process exists, even if it is paused. */
   isRunning(name: string): boolean;
+  handleOf(name: string): ProcessHandle | undefined;
   /** Returns the names of the processes that a target denotes: one process, or all of a zone or region. */
   resolve(target: string): readonly string[];
   start(name: string): Promise<void>;
@@ -210,6 +211,7 @@ export function createSupervisor(deps: SupervisorDeps, config: SupervisorConfig)
     list: () => [...entries.values()].map(reportOf),
     report: (name) => reportOf(entryOf(name)),
     isRunning: (name) => entryOf(name).handle !== undefined && !isPoweredOff(entryOf(name)),
+    handleOf: (name) => entryOf(name).handle,
     resolve: (target) =>
       [...entries.values()]
         .map(({ spec }) => spec)

@@ -1,43 +1,56 @@
-// Tests that a client which connects between the end of one server and the start of the next is served by the next.
+// Tests that a port accepts connections between the end of one server and the start of the next, which then serves them.
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { existsSync } from "node:fs";
-import { connect, createServer, type AddressInfo, type Socket } from "node:net";
+import { connect, createServer, type AddressInfo, type Server, type Socket } from "node:net";
 import { text } from "node:stream/consumers";
 import { test } from "node:test";
-import { createRealClock } from "@azimuth/foundation/real-clock.ts";
+import { listenOrTakeOver } from "@azimuth/operator/hosting/real-listening-sockets.ts";
 import { holdPorts } from "../src/real-held-ports.ts";
 
 const host = "127.0.0.1";
+/** Never ends the wait for a successor, so that no timer outlasts a test. */
+const clock = { after: (ms: number, run: () => void) => (ms === 0 && run(), { cancel() {} }) };
 
-async function connectWhenOpen(port: number): Promise<Socket> {
-  const socket = connect({ host, port });
-  return once(socket, "connect").then(
-    () => socket,
-    () => connectWhenOpen(port),
-  );
+async function serve(port: number): Promise<Server> {
+  const server = createServer((socket) => socket.on("data", (data) => socket.end(`response to ${String(data)}`)));
+  await new Promise<void>((resolve) => listenOrTakeOver(server, { host, port, backlog: 8 }, resolve));
+  return server;
 }
 
-test("a request that arrives during a restart gets the response of the new server", async (context) => {
-  const old = createServer().listen({ host, port: 0 });
-  await once(old, "listening");
+async function request(port: number): Promise<Socket> {
+  const socket = connect({ host, port });
+  await once(socket, "connect");
+  socket.write("request");
+  return socket;
+}
+
+/** Ends a server whose port is held. */
+async function endServer() {
+  const old = await serve(0);
   const { port } = old.address() as AddressInfo;
-  const held = holdPorts(createRealClock(), [`${host}:${port}`]);
+  const held = await holdPorts(clock, [`${host}:${port}`]);
   await once(old.close(), "close");
-  const client = await connectWhenOpen(port);
-  client.write("request");
+  return { port, held };
+}
+
+test("no connection is refused between two servers of one process", async (context) => {
+  const { port, held } = await endServer();
+  const clients = [await request(port)];
   const startingFile = held.arguments[1]!;
   assert.ok(existsSync(startingFile));
-  // The holder must have accepted the connection before it closes the port.
-  await new Promise((resolve) => setTimeout(resolve, 100));
-
-  const released = held.release();
+  await held.release({ pid: 1, signal: () => true });
   assert.ok(!existsSync(startingFile));
-  const next = createServer((socket) =>
-    socket.on("error", () => {}).on("data", (data) => socket.end(`response to ${String(data)}`)),
-  );
+  clients.push(await request(port));
+
+  const next = await serve(port);
   context.after(() => next.close());
-  next.listen({ host, port });
-  await released;
-  assert.equal(await text(client), "response to request");
+  clients.push(await request(port));
+  for (const client of clients) assert.equal(await text(client), "response to request");
+});
+
+test("the port is closed if there is no successor", async () => {
+  const { port, held } = await endServer();
+  await held.release(undefined);
+  await assert.rejects(request(port), { code: "ECONNREFUSED" });
 });

@@ -23,6 +23,7 @@ import { LoadError } from "@azimuth/runs/loads/load.ts";
 import { ServiceClient } from "@azimuth/runs/loads/service-client.ts";
 import { viewOf } from "../drill-view.ts";
 import { countingAttempts } from "./count-attempts.ts";
+import { noteDirectActions } from "./direct-actions.ts";
 import { recordVerdict } from "./drill-result.ts";
 import { DrainWatch } from "./effects/drain-watch.ts";
 import {
@@ -100,7 +101,7 @@ export class IncidentRun {
     const timer = clock.every(pollEveryMs, () => {
       if (this.#ending.isOver) return;
       this.#copyAlerts();
-      Promise.all([this.#noteEnds(), this.#noteDrains()])
+      Promise.all([this.#noteEnds(), this.#noteDirectActions(), this.#noteDrains()])
         .then(save)
         .catch((error: unknown) => log?.unexpected("incident", error));
     });
@@ -227,7 +228,7 @@ export class IncidentRun {
     await Promise.all(this.plan.steps.map((step) => this.#runStep(step)));
     this.end("The incident ended by itself, because it had no step left.");
     // The drill heals next, which must include a shift that is still on its way.
-    await Promise.allSettled([...this.#mitigating, this.#noteEnds()]);
+    await Promise.allSettled([...this.#mitigating, this.#noteEnds(), this.#noteDirectActions()]);
   }
 
   /** An alert that still fires for the previous incident could not fire anew for this one. */
@@ -309,6 +310,19 @@ export class IncidentRun {
       this.record.notes.push(reason);
       this.#drill?.withholdVerdict?.(reason);
     }
+  }
+
+  async #noteDirectActions(): Promise<void> {
+    const deps = { ...this.#deps, fetchJson: withKeptConnections(this.#deps.fetchJson) };
+    // The last look comes just after the end.
+    const now = Math.min(deps.clock.wallNow(), (this.record.ended ?? Infinity) - 1);
+    const [{ body }, ended = [], { nodes }] = await Promise.all([
+      listFaults(deps, this.#cluster),
+      collectEndedFaults(deps, this.#cluster.agents),
+      deps.status(),
+    ]);
+    const draining = nodes.filter(({ isDraining }) => isDraining).map(({ name }) => name);
+    noteDirectActions(this.record, { now, faults: [...listedFaults(body), ...ended], draining });
   }
 
   async #noteDrains(): Promise<void> {

@@ -1,8 +1,7 @@
 // Planned stops on real processes, by the commands that people type, while a client writes.
 // services/storage-node/test/planned-stop.test.ts has the other cases, on virtual time.
 import assert from "node:assert/strict";
-import { once } from "node:events";
-import { connect } from "node:net";
+import { readFileSync } from "node:fs";
 import { after, before, test } from "node:test";
 import { PutItemCommand, type DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { runCommandLine } from "@azimuth/cli/command-line.ts";
@@ -54,6 +53,19 @@ async function withoutFailure(operation: () => Promise<void>): Promise<void> {
   assert.deepEqual((await Promise.all(writes)).flat(), []);
 }
 
+/** Returns the inode of the endpoint's listening socket. Only Linux tells it. */
+function listeningSocket(): string | undefined {
+  if (process.platform !== "linux") return undefined;
+  const port = Number(new URL(cluster.endpoint.url).port).toString(16).toUpperCase().padStart(4, "0");
+  const rows = readFileSync("/proc/net/tcp", "utf8").split("\n");
+  const inode = rows
+    .find((row) => row.includes(`0100007F:${port} 00000000:0000 0A`))
+    ?.trim()
+    .split(/\s+/)[9];
+  assert.ok(inode);
+  return inode;
+}
+
 test("with a zone down, a stop waits, says why, and is refused", async () => {
   await cluster.act("kill", "az-2");
   const reason = /node-2 does not respond, and it is needed for the quorum of the control plane and partition/;
@@ -84,13 +96,7 @@ test("of two operators only one stops a node, unless the other forces it", async
 
 test("the only router cannot be stopped, but restarts without a failed write", async () => {
   await eventually(() => expect("stop router-1 --dry-run", 1, /No router besides router-1 serves clients/));
-  // Without retries, a connection shows even a moment in which the port is closed.
-  const attempts: Promise<unknown>[] = [];
-  const timer = setInterval(() => {
-    const socket = connect({ host: "127.0.0.1", port: Number(new URL(cluster.endpoint.url).port) });
-    const outcome = once(socket, "connect").then(() => [], String);
-    attempts.push(outcome.finally(() => socket.destroy()));
-  }, 20);
-  await withoutFailure(() => expect("restart router-1", 0, /^router-1 running\n$/)).finally(() => clearInterval(timer));
-  assert.deepEqual((await Promise.all(attempts)).flat(), []);
+  const socket = listeningSocket();
+  await withoutFailure(() => expect("restart router-1", 0, /^router-1 running\n$/));
+  assert.equal(listeningSocket(), socket, "the port was closed for a moment");
 });

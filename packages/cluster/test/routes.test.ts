@@ -45,3 +45,13 @@ test("a node that has moved since this process was started is found where the ma
   book.follow([record(1, "again:1")]);
   assert.equal(routes.get("node-1"), "again:1");
 });
+
+test("a removed node is no longer dialed, until a node of its name joins", () => {
+  const { book, routes } = setUp();
+  book.follow([record(1, "old:1"), record(3, "old:3"), record(4, "old:4")]);
+  book.follow([record(4, "old:4")]);
+  for (let failure = 0; failure < 10; failure++) book.peerDown("node-1");
+  assert.deepEqual(Object.fromEntries(routes), { "node-1": "", "node-2": "new:2", "node-3": "", "node-4": "old:4" });
+  book.follow([record(1, "new:1"), record(3, "again:3"), record(4, "old:4")]);
+  assert.deepEqual([routes.get("node-1"), routes.get("node-3")], ["new:1", "again:3"]);
+});

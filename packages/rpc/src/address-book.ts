@@ -1,7 +1,8 @@
 // A DNS cache for connections that are reopened often. The system's lookup blocks one of the few threads that also
 // write and sync files, for ten seconds or more during a network partition. So the whole process runs one lookup at a
-// time. A name that was resolved before is served from the cache, while a new lookup is queued. A caller may wait a
-// moment for that lookup, because the old address of a host that moved can be silent, and cost a whole timeout.
+// time, and one more for the names that failed last, so that hosts that are gone do not delay the others. A name that
+// was resolved before is served from the cache, while a new lookup is queued. A caller may wait a moment for that
+// lookup, because the old address of a host that moved can be silent, and cost a whole timeout.
 import { lookup as systemLookup } from "node:dns";
 import { isIP } from "node:net";
 import type { Clock } from "@azimuth/foundation/clock.ts";
@@ -23,32 +24,43 @@ export interface AddressBook {
   ): void;
 }
 
+/** The hosts to look up, each with its waiting callbacks. The lookup of the first is in progress. */
+type Queue = Map<string, Set<(address: string | undefined) => void>>;
+
 const lookupBySystem: Lookup = (host, done) =>
   systemLookup(host, { order: "ipv4first" }, (error, address) => done(error === null ? address : undefined));
 
 export function createAddressBook(lookup: Lookup = lookupBySystem): AddressBook {
   const known = new Map<string, string>();
-  /** The hosts to look up, each with its waiting callbacks. The lookup of the first is in progress. */
-  const queue = new Map<string, Set<(address: string | undefined) => void>>();
+  /** The hosts whose last lookup failed. */
+  const failed = new Set<string>();
+  const [ordinary, repeated]: readonly [Queue, Queue] = [new Map(), new Map()];
+  // A host changes its queue only at the end of its lookup, when it is in neither.
+  const queueOf = (host: string): Queue => (failed.has(host) ? repeated : ordinary);
 
-  const lookUpFirst = (): void => {
+  const lookUpFirst = (queue: Queue): void => {
     const [host] = queue.keys();
     if (host === undefined) return;
     lookup(host, (address) => {
-      if (address !== undefined) known.set(host, address);
+      if (address === undefined) failed.add(host);
+      else {
+        failed.delete(host);
+        known.set(host, address);
+      }
       const waiting = queue.get(host) ?? [];
       queue.delete(host);
-      lookUpFirst();
+      lookUpFirst(queue);
       for (const done of waiting) done(address);
     });
   };
 
   const lookUp = (host: string, done?: (address: string | undefined) => void): void => {
+    const queue = queueOf(host);
     const isIdle = queue.size === 0;
     const waiting = queue.get(host) ?? new Set();
     if (done !== undefined) waiting.add(done);
     queue.set(host, waiting);
-    if (isIdle) lookUpFirst();
+    if (isIdle) lookUpFirst(queue);
   };
 
   return {
@@ -63,7 +75,7 @@ export function createAddressBook(lookup: Lookup = lookupBySystem): AddressBook 
       if (!known.has(host)) return this.find(host, done);
       const finish = (): void => {
         timer.cancel();
-        queue.get(host)?.delete(finish);
+        queueOf(host).get(host)?.delete(finish);
         done(known.get(host));
       };
       const timer = clock.after(waitMs, finish);

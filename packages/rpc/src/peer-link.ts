@@ -95,8 +95,8 @@ export class PeerLink {
   }
 
   setRoute(endpoint: string): void {
-    if (endpoint === this.#endpoint) return;
-    this.#endpoint = endpoint;
+    if (endpoint === (this.#endpoint ?? "")) return;
+    this.#endpoint = endpoint === "" ? undefined : endpoint;
     this.#failedDials = 0;
     if (this.#state === "pausing") this.#endPause();
   }

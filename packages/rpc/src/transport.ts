@@ -24,7 +24,7 @@ export interface Transport {
   readonly self: Address;
   /** Must be called once, before anything is delivered. */
   start(handlers: TransportHandlers): void;
-  /** Sets the `host:port` on which a peer listens. Peers that connect to this process need no route. */
+  /** Sets the `host:port` on which a peer listens, or none with "". Peers that connect to this process need none. */
   setRoute(peer: Address, endpoint: string): void;
   /** Queues a message, and dials if there is no connection. If that fails, the message is lost. */
   send(to: Address, message: WireMessage): void;

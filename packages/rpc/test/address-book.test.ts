@@ -96,3 +96,15 @@ test("the system's own lookup finds this machine", async () => {
   const address = await new Promise((resolve) => createAddressBook().find("localhost", resolve));
   assert.ok(address === "127.0.0.1" || address === "::1", String(address));
 });
+
+test("a new name does not wait for the lookups of hosts that are gone", () => {
+  const { find, found, hosts, answer } = createWorld();
+  for (const host of ["node-1", "node-2"]) {
+    find(host);
+    answer(undefined);
+  }
+  for (const host of ["node-1", "node-2", "node-7"]) find(host);
+  assert.deepEqual(hosts().slice(2), ["node-1", "node-7"]);
+  answer("10.0.0.7");
+  assert.deepEqual(found.at(-1), ["node-7", "10.0.0.7"]);
+});

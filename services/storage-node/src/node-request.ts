@@ -1,6 +1,7 @@
 // Handles an operator's action on a node: POST /nodes?name=node-2&action=drain responds with the result, or with one
 // sentence that says why it failed. Any node accepts the request and passes it to the control plane, which decides. GET
 // /nodes shows the progress: the replicas that each node has according to the cluster map.
+import type { Random } from "@azimuth/foundation/random.ts";
 import { describeBlockers } from "@azimuth/cluster/control/blockers.ts";
 import type { ControlClient } from "@azimuth/cluster/control/control-client.ts";
 import {
@@ -46,6 +47,7 @@ export interface NodeCopies {
 }
 
 const deadlineMs = 5000;
+const tokenBytes = 16;
 
 export const unreadableNodeAction = failure(400, `Say which node, and one of ${nodeActions.join(", ")}.`);
 
@@ -58,12 +60,13 @@ export function nodeRequestIn(query: URLSearchParams): NodeRequest | undefined {
 }
 
 export function requestNodeAction(
-  controlClient: ControlClient,
+  { controlClient, random }: { readonly controlClient: ControlClient; readonly random: Pick<Random, "bytes"> },
   { name, action, force = false }: NodeRequest,
   done: (response: NodeResponse) => void,
 ): void {
-  // A removal is not retried, because a repeat would fail with "no such node".
-  const options = { trace: "", deadlineMs, isIdempotent: action !== "remove" };
+  // Without a token, the retry of a removal that has taken effect would fail with "no such node".
+  const identity = action === "remove" ? { requestToken: random.bytes(tokenBytes), firstAttempt: 0 } : undefined;
+  const options = { trace: "", deadlineMs, isIdempotent: action !== "remove", identity };
   controlClient.send(nodeActionCommand(name, action, { force }), options, (response) =>
     done(
       response.status === "ok"

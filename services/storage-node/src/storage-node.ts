@@ -460,7 +460,7 @@ class NodeProcess implements StorageNode {
   }
 
   action(request: NodeRequest, done: (response: NodeResponse) => void): void {
-    requestNodeAction(this.#connection.controlClient, request, done);
+    requestNodeAction({ controlClient: this.#connection.controlClient, random: this.#deps.random }, request, done);
   }
 
   checkAction(request: NodeRequest, done: (response: NodeCheckResponse) => void): void {

@@ -1,7 +1,9 @@
 // Tests how a node forwards an operator's action on a node, and the replica counts that it reports.
 import assert from "node:assert/strict";
+import { randomBytes } from "node:crypto";
 import { test } from "node:test";
-import type { ControlResult } from "@azimuth/cluster/control/control-client.ts";
+import { encodeBody } from "@azimuth/rpc/body-codec.ts";
+import { createControlClient, type ControlResult } from "@azimuth/cluster/control/control-client.ts";
 import { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
 import { replicaIdOf } from "@azimuth/replication/host-api.ts";
 import { requestNodeAction, copiesOfNodes, nodeRequestIn } from "../src/node-request.ts";
@@ -19,7 +21,7 @@ test("the control plane's response is passed on, and so is its absence", () => {
   const ask = (answer: ControlResult) => {
     let told: unknown;
     requestNodeAction(
-      { send: (_command, _options, done) => done(answer) },
+      { controlClient: { send: (_command, _options, done) => done(answer) }, random: { bytes: randomBytes } },
       { name: "node-2", action: "drain" },
       (given) => {
         told = [given.status, ...Object.values(given.json)];
@@ -81,4 +83,26 @@ test("copies are counted by the map, also those that are coming and going", () =
       ["node-2", 1, 1, false],
     ],
   );
+});
+
+test("a removal is retried with one token when the last known leader is gone", () => {
+  const tokens: string[] = [];
+  const requester = {
+    request(target: string, { requestToken }: { requestToken: Uint8Array }, _: unknown, done: (it: unknown) => void) {
+      tokens.push(Buffer.from(requestToken).toString("hex"));
+      const body = encodeBody({ node: { number: 4, name: "node-4", zone: "az-1", state: "draining" } });
+      done(target === "node-2" ? { kind: "unreachable" } : { kind: "response", status: "ok", body });
+    },
+  };
+  const controlClient = createControlClient({
+    clock: { now: () => 0, after: (_: number, callback: () => void) => callback() } as never,
+    requester: requester as never,
+    candidates: () => ["node-2", "node-3"],
+    nameOfNode: () => undefined,
+  });
+  const statuses: number[] = [];
+  const deps = { controlClient, random: { bytes: randomBytes } };
+  requestNodeAction(deps, { name: "node-4", action: "remove" }, ({ status }) => statuses.push(status));
+  assert.deepEqual(statuses, [200]);
+  assert.match(tokens.join(" "), /^([\da-f]{32}) \1$/);
 });

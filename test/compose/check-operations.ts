@@ -134,6 +134,7 @@ async function replaceAllNodes(): Promise<void> {
       copy.command = copy.command.replaceAll(/node-\d\b/g, added);
       copy.volumes[0] = `${added}:/data`;
       copy.depends_on = [];
+      copy.environment.AZIMUTH_MEMBERS = environment.AZIMUTH_MEMBERS.replaceAll(":7201", ":7101");
       volumes[added] = null;
       environment.AZIMUTH_MEMBERS += `,${added}=${zone}=${added}:7201`;
       environment.AZIMUTH_AGENTS += `,${added}:7300`;

@@ -20,7 +20,7 @@ test("a restarted router knows the nodes that have replaced its members, and for
   const { known } = open("replaced");
   known.remember([node(2), node(7), node(8)]);
   known.remember([node(8), node(9)]);
-  assert.deepEqual(open("replaced").known.members, [...founders, node(8), node(9)]);
+  assert.deepEqual(open("replaced").known.members, [node(8), node(9), ...founders]);
 });
 
 test("a router of the founding nodes writes no file", () => {

@@ -23,9 +23,9 @@ export class KnownNodes {
     }
   }
 
-  /** The configured members come first, because their positions are the numbers of the founding nodes. */
+  /** The remembered nodes come first, because the lookup of a host that is gone can take seconds. */
   get members(): readonly Member[] {
-    return [...this.#configured, ...this.#added];
+    return [...this.#added, ...this.#configured];
   }
 
   /** Takes the nodes of the cluster map. It writes only if they have changed. */

@@ -65,6 +65,7 @@ export const areas: Readonly<Record<AreaName, Area>> = {
         "upgrade",
       ),
       "test/sdks/porcupine/",
+      "test/owner-fetch.ts",
       "test/wait.ts",
     ],
     affects: [

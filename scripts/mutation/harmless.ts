@@ -465,8 +465,8 @@ export const harmlessMutations: readonly HarmlessMutation[] = [
   },
   {
     file: "packages/cluster/src/delivery/replica-choice.ts",
-    from: "return (isLocal ? 0 : 1) + 2 * this.#rankOf(node) + (this.isSilent(node) ? silentDistance : 0);",
-    to: "return (isLocal ? 0 : 1) + 2 * this.#rankOf(node) + (this.isSilent(node) ? silentDistance + 1 : 0);",
+    from: "return place + rankDistance * this.#rankOf(node) + (this.isSilent(node) ? silentDistance : 0);",
+    to: "return place + rankDistance * this.#rankOf(node) + (this.isSilent(node) ? silentDistance + 1 : 0);",
     reason: "An unresponsive node ranks last either way.",
   },
   {

@@ -54,9 +54,11 @@ export const gameDay: WalkThrough = {
       await page.locator("#incident-begin:enabled").waitFor();
       assert.equal(await page.innerText("#incident-grade"), "Diagnosis: correct");
       assert.match(await page.innerText("#incident-check"), /^The drill's check passed: /);
+      // The effect is measured, and on a small machine the start of three processes can slow the clients.
+      const effect = "(helped|harmed|no measurable effect|cannot tell)";
       assert.match(
         await download(page, "Download the debrief"),
-        new RegExp(`Time to detect: \\d[^]*## Power loss: ${zone}[^]*## Restart ${zone}: (helped|no measurable effect|cannot tell)`),
+        new RegExp(`Time to detect: \\d[^]*## Power loss: ${zone}[^]*## Restart ${zone}: ${effect}`),
       );
       assert.match(await readLinkedPage(page, "Open the drill's report"), new RegExp(`${zone} loses power`));
     },

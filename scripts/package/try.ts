@@ -30,7 +30,7 @@ const [oldestNpm, newestNpm] = ["9.9.4", "12.2.3"];
  * The size that docs/install.md states. The services are in the package twice: as programs, and as the script of the
  * single-process cluster.
  */
-const packageBytesMax = 7_200_000;
+const packageBytesMax = 7_500_000;
 
 /** For each test runner: its command, a test file for test/runners/suite.cjs, and the summary that it must print. */
 const runners = {

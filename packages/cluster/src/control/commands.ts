@@ -311,6 +311,6 @@ export type ControlResponse =
   | { readonly status: "unavailable"; readonly reason: string };
 
 /** Returns the command for an operator's action on a node. Its names are part of the wire format. */
-export function nodeActionCommand(name: string, action: NodeAction, { force = false } = {}): ControlCommand {
+export function nodeActionCommand(name: string, action: NodeAction, { force = false } = {}): NodeActionCommand {
   return { operation: "NodeWish", name, wish: action, ...(force && { force }) };
 }

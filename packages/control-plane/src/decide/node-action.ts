@@ -3,7 +3,11 @@
 // must not empty both nodes of a zone.
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import type { NodeRecord } from "@azimuth/cluster/map/cluster-map.ts";
-import type { CheckDrainCommand, NodeActionCommand } from "@azimuth/cluster/control/commands.ts";
+import {
+  nodeActionCommand,
+  type CheckDrainCommand,
+  type NodeActionCommand,
+} from "@azimuth/cluster/control/commands.ts";
 import { blockersToDrain } from "../autoadmin/pending-operations.ts";
 import { describeBlockers } from "@azimuth/cluster/control/blockers.ts";
 import type { ClusterView } from "../autoadmin/observations.ts";
@@ -34,7 +38,7 @@ export function decideCheckDrain(
   { name }: CheckDrainCommand,
   context: DecisionContext,
 ): ControlDecision {
-  const { outcome } = decideNodeAction(state, { operation: "NodeWish", name, wish: "drain" }, context);
+  const { outcome } = decideNodeAction(state, nodeActionCommand(name, "drain"), context);
   const node = state.nodeByName(name);
   if (node === undefined || outcome.refused !== undefined) return { effects: [], outcome };
   if (context.viewOf === undefined) return refused("NodeNeeded", "The state of the nodes is not known yet.");

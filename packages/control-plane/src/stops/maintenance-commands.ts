@@ -1,5 +1,5 @@
 // Decides the commands of an operator's planned operations, by the name of their operation.
-import type { ControlCommand } from "@azimuth/cluster/control/commands.ts";
+import { nodeActionCommand, type ControlCommand } from "@azimuth/cluster/control/commands.ts";
 import type { ControlDecision, DecisionContext } from "../decide/decision.ts";
 import { decideCheckDrain, decideNodeAction } from "../decide/node-action.ts";
 import type { ControlState } from "../state/control-state.ts";
@@ -24,7 +24,7 @@ export function decideMaintenance(
     case "CheckDrain":
       return decideCheckDrain(state, command, context);
     case "CheckRemoval": {
-      const { outcome } = decideNodeAction(state, { ...command, operation: "NodeWish", wish: "remove" }, context);
+      const { outcome } = decideNodeAction(state, nodeActionCommand(command.name, "remove"), context);
       return { effects: [], outcome };
     }
     case "AskToStop":

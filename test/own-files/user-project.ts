@@ -4,9 +4,9 @@ import { spawnSync } from "node:child_process";
 import fs from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { setTimeout } from "node:timers/promises";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import { freePorts } from "../../scripts/bench/processes.ts";
+import { eventually } from "../wait.ts";
 
 export const kinds = ["file", "link", "dangling link", "folder"] as const;
 
@@ -43,15 +43,15 @@ export class UserProject {
   }
 
   /** Waits until every partition has a leader and three current replicas. */
-  async untilReplicated(): Promise<void> {
-    const deadline = Date.now() + 120_000;
-    for (;;) {
-      const { partitions } = JSON.parse(this.succeed("status", "--json")) as ClusterStatus;
-      const impaired = partitions.filter((each) => each.leader === null || each.replicas.length < 3 || each.impaired);
-      if (partitions.length > 0 && impaired.length === 0) return;
-      assert.ok(Date.now() < deadline, JSON.stringify(impaired));
-      await setTimeout(250);
-    }
+  untilReplicated(): Promise<void> {
+    return eventually(
+      () => {
+        const { partitions } = JSON.parse(this.succeed("status", "--json")) as ClusterStatus;
+        const impaired = partitions.filter((each) => each.leader === null || each.replicas.length < 3 || each.impaired);
+        assert.ok(partitions.length > 0 && impaired.length === 0, JSON.stringify(impaired));
+      },
+      { pollMs: 250, limitMs: 120_000 },
+    );
   }
 
   /** Adds an entry of the user's. Returns the paths that it consists of. */

@@ -118,7 +118,7 @@ async function shift(): Promise<void> {
 function rollingRestart(): Promise<void> {
   return phase("a rolling restart", async () => {
     const output = await azimuth("restart --rolling");
-    assert.equal(new Set(output.match(/\b(node|router)-\d\b/g)).size, 9, output);
+    assert.equal(new Set(output.match(/\b(node|router)-\d is restarted/g)).size, 9, output);
   });
 }
 

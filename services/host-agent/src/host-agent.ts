@@ -44,7 +44,7 @@ import type { Manifest } from "./agent-arguments.ts";
 import { ClaimKeeper } from "./claim-keeper.ts";
 import { damageNode, type DataFault } from "./disk-faults.ts";
 import { FaultManager, deliveredFaultsMax } from "./fault-manager.ts";
-import type { Channel, HeldPorts, ProcessSpec } from "./processes.ts";
+import type { Channel, HeldPorts, ProcessHandle, ProcessSpec } from "./processes.ts";
 import { readFaultRequest, type FaultRequest } from "./read-fault-request.ts";
 import { ShutdownNotice } from "./shutdown-notice.ts";
 import { createSupervisor, type Supervisor } from "./supervisor.ts";
@@ -316,11 +316,15 @@ class Agent implements HostAgent {
     const { channel } = this.#supervisor.handleOf(name) ?? {};
     const isHeld = keepsPorts && state === "running" && clientPorts !== undefined;
     const held = isHeld ? await this.#deps.holdPorts?.(clientPorts, channel) : undefined;
+    let successor: ProcessHandle | undefined;
+    // A process that another command starts meanwhile opens the ports itself, so they must be free by then.
+    const isCurrent = (): boolean => this.#supervisor.handleOf(name) === successor;
     try {
       await this.#supervisor.restart(name, held?.arguments);
-      await this.#waitForStartup(name, { isHealthy: held !== undefined });
+      successor = this.#supervisor.handleOf(name);
+      await this.#waitForStartup(name, held && { isHealthy: true, isCurrent });
     } finally {
-      await held?.release(this.#supervisor.handleOf(name));
+      await held?.release(isCurrent() ? successor : undefined);
     }
   }
 
@@ -385,10 +389,10 @@ class Agent implements HostAgent {
   }
 
   /** Waits until a started process responds or exits, so that one that fails on start-up is not reported as running. */
-  async #waitForStartup(name: string, { isHealthy = false } = {}): Promise<void> {
+  async #waitForStartup(name: string, { isHealthy = false, isCurrent = (): boolean => true } = {}): Promise<void> {
     const { clock, fetchJson } = this.#deps;
     const giveUpAt = clock.now() + startupTimeoutMs;
-    while (clock.now() < giveUpAt) {
+    while (clock.now() < giveUpAt && isCurrent()) {
       const address = this.#adminAddressOf(name);
       if (address === undefined) return;
       const response = await fetchJson(`http://${address}/health`, { timeoutMs: Math.ceil(giveUpAt - clock.now()) });

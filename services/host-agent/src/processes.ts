@@ -51,8 +51,9 @@ export interface ProcessHandle {
 export interface Channel {
   send(message: object, handle: unknown, sent: (error: Error | null) => void): unknown;
   on(event: "message", listener: (message: unknown, handle: unknown) => void): this;
+  on(event: "disconnect" | "exit", listener: () => void): this;
   off(event: "message", listener: (message: unknown, handle: unknown) => void): this;
-  once(event: "disconnect", listener: () => void): this;
+  off(event: "disconnect" | "exit", listener: () => void): this;
 }
 
 /** The part of a storage node's data that a fault destroys or damages. */

@@ -62,7 +62,7 @@ export async function startAgent(
     // An agent without a manifest has one process, and a container of its own.
     {
       ...deps,
-      holdPorts: (addresses, channel) => holdPorts(deps.clock, addresses, channel),
+      holdPorts: (addresses, channel) => holdPorts(deps, addresses, channel),
       ...(readManifest ? { readManifest: () => adopt(readManifest()) } : { readCpuLimit }),
     },
     { name, run: manifest.run, specs: manifest.processes, stopLimitMs, restartDelayMs, shutdownOrder },

@@ -6,6 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { parseListen } from "@azimuth/foundation/flags.ts";
+import type { ProcessScope } from "@azimuth/foundation/scope/process-scope.ts";
 import {
   keepSockets,
   type ListeningHandle,
@@ -13,33 +14,54 @@ import {
 } from "@azimuth/operator/hosting/real-listening-sockets.ts";
 import type { Channel, HeldPorts } from "./processes.ts";
 
-/** The time in which a router must lend its sockets, or take them in the agent's process. A hung one serves nobody. */
+/** The time in which a router must lend its sockets, or take them. A hung one serves nobody. */
 const responseMsMax = 10_000;
 
-type LentSocket = [SocketMessage, ListeningHandle];
+type LentSocket = [Extract<SocketMessage, { kind: "socket" }>, ListeningHandle];
 
 /** `channel` leads to the old router. It is undefined for a router that shares the agent's process. */
 export async function holdPorts(
-  clock: Pick<Clock, "after">,
+  { clock, scope }: { readonly clock: Pick<Clock, "after">; readonly scope: Pick<ProcessScope, "onEnd"> },
   addresses: readonly string[],
   channel?: Channel,
 ): Promise<HeldPorts> {
   const folder = mkdtempSync(join(tmpdir(), "azimuth-restart-"));
   const startingFile = join(folder, "starting");
   writeFileSync(startingFile, "");
-  const closeKept = channel ? undefined : keepSockets(addresses.map((address) => parseListen("listen", address).port));
+  const removeFolder = (): void => rmSync(folder, { recursive: true, force: true });
+  const ports = addresses.map((address) => parseListen("listen", address).port);
+  const closeKept = channel ? undefined : keepSockets(ports);
+  // The agent of a single-process cluster can end during the restart, and its timers with it.
+  const unregister = scope.onEnd(() => {
+    closeKept?.();
+    removeFolder();
+  });
   const lent = channel ? await ask(clock, channel, "lend") : [];
+  const handOver = async (next: Channel | undefined): Promise<void> => {
+    if (next !== undefined) {
+      // A router that has just started also lends its setup port, which no successor would take or close.
+      for (const [message, handle] of lent) if (ports.includes(message.port)) next.send(message, handle, () => {});
+      await ask(clock, next, "offer");
+    }
+    for (const [, handle] of lent) handle.close();
+    removeFolder();
+  };
   return {
     arguments: ["--starting-file", startingFile],
     async release(successor) {
-      const next = successor?.channel;
-      if (next !== undefined) {
-        for (const [message, handle] of lent) next.send(message, handle, () => undefined);
-        await ask(clock, next, "offer");
-      }
-      for (const [, handle] of lent) handle.close();
-      rmSync(folder, { recursive: true, force: true });
-      if (closeKept !== undefined) clock.after(successor === undefined ? 0 : responseMsMax, closeKept);
+      // A paused successor takes the sockets when it is resumed. Other restarts must not wait for that.
+      await new Promise<void>((resolve, reject) => {
+        const limit = clock.after(responseMsMax, resolve);
+        void handOver(successor?.channel)
+          .finally(() => limit.cancel())
+          .then(resolve, reject);
+      });
+      const finish = (): void => {
+        unregister();
+        closeKept?.();
+      };
+      if (closeKept === undefined || successor === undefined) finish();
+      else clock.after(responseMsMax, finish);
     },
   };
 }
@@ -52,17 +74,19 @@ function ask(clock: Pick<Clock, "after">, channel: Channel, kind: "lend" | "offe
     const end = (): void => {
       isOver = true;
       timer?.cancel();
+      channel.off("disconnect", end).off("exit", end);
       resolve(sockets);
     };
     // A successor cannot open its ports without the sockets, however slowly it starts.
     const timer = kind === "lend" ? clock.after(responseMsMax, end) : undefined;
     const receive = (...received: [unknown, unknown]): void => {
-      const [message, handle] = received as LentSocket;
+      const [message, handle] = received as [SocketMessage, ListeningHandle];
       if (message.kind === "socket") return void (isOver ? handle.close() : sockets.push([message, handle]));
       channel.off("message", receive);
       end();
     };
-    channel.on("message", receive).once("disconnect", end);
+    // Node emits no "disconnect" for a process that ends before it has acknowledged a socket.
+    channel.on("message", receive).on("disconnect", end).on("exit", end);
     channel.send({ kind }, undefined, (error) => error && end());
   });
 }

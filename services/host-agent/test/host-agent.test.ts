@@ -383,3 +383,35 @@ test("a renewal replaces the timer of a lease, and a fault whose lease expires e
   );
   assert.equal((await post("/faults", { kind: "pause", target: "node-1", leaseMs: "1s" })).status, 400);
 });
+
+test("held ports are freed for a router that another command starts during a planned restart", async () => {
+  const clock = createManualClock();
+  const released: unknown[] = [];
+  const agent = createHostAgent(
+    {
+      clock,
+      log: silentLogger,
+      processes: createFakeProcesses(),
+      fetchJson: async () => ({ kind: "reply", status: 503, body: {} }),
+      holdPorts: async () => ({ arguments: [], release: async (successor) => void released.push(successor) }),
+    },
+    {
+      name: "local",
+      run: "run-1",
+      specs: [specOf("router-1", null, { kind: "request-router", admin: "router:1", clientPorts: ["router:2"] })],
+      stopLimitMs: 100,
+      restartDelayMs: 10,
+      shutdownOrder: [],
+    },
+    () => undefined,
+  );
+  const restart = (keepsPorts: boolean) =>
+    agent.handler({ method: "POST", path: "/restart", headers: {}, body: { target: "router-1", keepsPorts } });
+  await agent.startAll();
+  void restart(true);
+  await new Promise((resolve) => setImmediate(resolve));
+  await restart(false);
+  clock.fire();
+  await new Promise((resolve) => setImmediate(resolve));
+  assert.deepEqual(released, [undefined]);
+});

@@ -83,8 +83,8 @@ export async function performStop(cluster: StoppableCluster, request: StopReques
   const started: string[] = [];
   for (let lastReason = "", hasStarted = false; ; await pause(clock)) {
     const { place, processes } = await cluster.resolve(request.target);
-    const serving = processes.filter((one) => isServing(one) && !(action === "restart" && one.keepsPorts === true));
-    const permission = force ? granted : await askFor(cluster, request, serving);
+    const serving = processes.filter(isServing);
+    const permission = force ? granted : await askFor(cluster, request, needingPermission(action, serving));
     if (permission.mayStop) {
       if (dryRun) return { status: 200, body: { target: place, processes: [], problems: [], behind: [] } };
       const reply = await execute(cluster, request, { place, processes: serving });
@@ -147,7 +147,9 @@ async function execute(
       : [];
   // The control plane sees by itself when a node has returned. After 502 an agent may still be stopping one.
   const isUntouched = reply.status >= 400 && reply.status < 500;
-  const names = isUntouched ? [...nodes, ...routers] : routers;
+  const names = needingPermission(action, processes)
+    .filter(({ kind }) => kind === "request-router" || (isUntouched && kind === "storage-node"))
+    .map(({ name }) => name);
   if (!force && names.length > 0) await cluster.ask({ operation: "ReleaseStop", holder, names });
   return { ...reply, body: { ...(reply.body as object), behind: behind.flat() } satisfies StopReply };
 }
@@ -160,6 +162,10 @@ async function untilReady(cluster: StoppableCluster, name: string, withinMs: num
     if (problem === undefined) return [];
     if (clock.now() >= deadline) return [`${name} has not caught up yet: ${problem}`];
   }
+}
+
+function needingPermission(action: StopRequest["action"], serving: readonly TargetProcess[]): readonly TargetProcess[] {
+  return serving.filter(({ keepsPorts }) => action !== "restart" || keepsPorts !== true);
 }
 
 function isServing({ state }: TargetProcess): boolean {

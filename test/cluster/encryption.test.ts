@@ -202,4 +202,7 @@ test("with its key, wherever that lies now, the items and both backups are there
   await stopLocalCluster(directory);
   assert.deepEqual(filesWith([...marksOf("old"), ...marksOf("new"), secret]), []);
   assert.deepEqual(filesWith([credentials.secretAccessKey]), ["credentials"]);
+  // The router has archived its last minute of metrics, which name the tables, as it stopped.
+  const metrics = [...filesIn(join(directory, "archive"))].filter(([name]) => name.startsWith("metrics"));
+  for (const [name, content] of metrics) assert.ok(isSealed(content), name);
 });

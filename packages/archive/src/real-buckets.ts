@@ -20,7 +20,7 @@ export function openRealArchive(settings: ProcessBuckets): ObjectStore | undefin
   return settings.archive === undefined ? undefined : openRealBuckets(settings).open(settings.archive);
 }
 
-/** Opens the archive, encrypting the objects of tables as soon as the cluster has a key. */
+/** Opens the archive, encrypting the objects of tables and metrics as soon as the cluster has a key. */
 export function openEncryptedArchive(
   settings: ProcessBuckets,
   clusterKey: () => ClusterKey | undefined,

@@ -2,10 +2,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate } from "node:timers/promises";
+import { encryptStore } from "@azimuth/archive/encrypted-store.ts";
 import { createMemoryObjectStore } from "@azimuth/archive/memory-object-store.ts";
-import { StoreProblem, type ObjectStore } from "@azimuth/archive/object-store.ts";
+import { readWhole, StoreProblem, type ObjectStore } from "@azimuth/archive/object-store.ts";
 import { utf8 } from "@azimuth/foundation/bytes.ts";
 import { silentLogger as log } from "@azimuth/foundation/logger.ts";
+import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import { ArchivedMinutes, objectsMax } from "../src/cloudwatch/archived-minutes.ts";
 import { MetricsTable } from "../src/cloudwatch/metrics-table.ts";
 import { StoredSeries } from "../src/cloudwatch/stored-series.ts";
@@ -107,4 +109,53 @@ test("a failing archive delays minutes, and neither a damaged file nor another c
   await passMinute();
   router.crash();
   assert.deepEqual([await startRouter().total(), await objectsIn(store)], [1, 1]);
+});
+
+/** A bucket, and the archives in it of processes with a key. */
+function encryptedBucket() {
+  const [bucket, random] = [createMemoryObjectStore(), createSeededRandom("metrics")];
+  const clusterKey = random.bytes(32);
+  return {
+    bucket,
+    open: ({ key = clusterKey, isComplete = true } = {}) =>
+      encryptStore(bucket, { keyOf: () => key, isComplete: () => isComplete, random }),
+    async clustersNamingTables(): Promise<readonly (string | undefined)[]> {
+      const clusters = [];
+      for await (const { key } of bucket.list("")) {
+        if (Buffer.from((await readWhole(bucket, key))!).includes("Orders")) clusters.push(key.split("/")[1]);
+      }
+      return clusters;
+    },
+  };
+}
+
+async function archiveUnits(store: ObjectStore, units: number, { id = "one", router = "router-1" } = {}) {
+  const started = clusterWith(store, id).startRouter(router);
+  started.count(units);
+  await started.stop();
+}
+
+test("the metrics of an encrypted cluster name no table in the archive", async () => {
+  const { bucket, open, clustersNamingTables } = encryptedBucket();
+  await archiveUnits(open(), 5);
+  assert.deepEqual([await objectsIn(bucket), await clustersNamingTables()], [1, []]);
+  assert.deepEqual([await clusterWith(open()).startRouter("router-2").total(), await objectsIn(bucket)], [5, 0]);
+});
+
+test("the conversion of an archive encrypts the cluster's earlier metrics, and not those of another", async () => {
+  const { bucket, open, clustersNamingTables } = encryptedBucket();
+  await archiveUnits(bucket, 5);
+  await archiveUnits(bucket, 1000, { id: "one2" });
+  assert.deepEqual(await clustersNamingTables(), ["one", "one2"]);
+  assert.equal(await open({ isComplete: false }).encryptArchive("one"), 1);
+  assert.deepEqual(await clustersNamingTables(), ["one2"]);
+  assert.equal(await clusterWith(open()).startRouter("router-2").total(), 5);
+});
+
+test("metrics that are not encrypted with the cluster key are neither read nor deleted, and delay no others", async () => {
+  const { bucket, open } = encryptedBucket();
+  await archiveUnits(bucket, 100, { router: "router-1" });
+  await archiveUnits(open({ key: new Uint8Array(32) }), 1000, { router: "router-2" });
+  for (let number = 10; number < 30; number++) await archiveUnits(open(), 1, { router: `router-3${number}` });
+  assert.deepEqual([await clusterWith(open()).startRouter("router-4").total(), await objectsIn(bucket)], [20, 2]);
 });

@@ -69,11 +69,11 @@ export interface RequestRouterDeps extends Pick<TransfersDeps, "runImport"> {
   readonly transport: Transport;
   /** The buckets for exports, imports and trails, if any. */
   readonly buckets?: Buckets;
-  /** The object store in which nodes archive tables, if any. */
+  /** The object store in which nodes archive tables and routers their early metrics, if any. */
   readonly archive?: ObjectStore | undefined;
   /** Opens the archive of a lost cluster. Absent: only the unencrypted archives in `buckets` can be recovered. */
   readonly openSource?: (location: string) => SourceLocation | undefined;
-  /** The object store for CloudTrail's event history and early metrics. Absent: the history stays in memory. */
+  /** The object store for CloudTrail's event history. Absent: the history stays in memory. */
   readonly history?: ObjectStore | undefined;
   /** The cipher behind the cryptographic operations of KMS. Absent: KMS only manages keys. */
   readonly envelopes?: Envelopes;
@@ -251,7 +251,6 @@ function createLocalParts(deps: RequestRouterDeps, config: RequestRouterConfig) 
     series,
     recorder,
     readers,
-    history: deps.history,
     keepsMetrics: config.keepsMetrics,
     importErrors: transfers,
     archive,

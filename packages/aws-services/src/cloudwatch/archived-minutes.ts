@@ -2,8 +2,10 @@
 // own, with elections and events, which should not appear in the middle of a user's first experiments.
 //
 // An object is deleted only after its minutes are in the table. Any router may move it, also at the same time as
-// another, because both write the same items.
-import { readWhole, type ObjectStore } from "@azimuth/archive/object-store.ts";
+// another, because both write the same items. An object that the cluster key does not open is left where it is,
+// because the fault may be in this router's key.
+import { clusterOfMetricsKey, metricsKey, metricsPrefix } from "@azimuth/archive/metrics-names.ts";
+import { ArchiveDamage, readWhole, type ObjectStore } from "@azimuth/archive/object-store.ts";
 import { fromUtf8, utf8 } from "@azimuth/foundation/bytes.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 
@@ -27,6 +29,7 @@ const objectsAtOnce = 8;
 
 export class ArchivedMinutes {
   readonly #deps: Deps;
+  readonly #unreadableKeys = new Set<string>();
   #mayHaveObjects = true;
 
   constructor(deps: Deps) {
@@ -38,8 +41,8 @@ export class ArchivedMinutes {
     const last = minutes.at(-1);
     if (last === undefined) return true;
     if ((await this.#keys()).length >= objectsMax) return false;
-    const name = `${last.minute}-${last.process.replaceAll(/[^\w.-]/g, "-")}.json`;
-    await this.#deps.store.put(this.#prefix() + name, utf8(JSON.stringify(minutes)));
+    const key = metricsKey(this.#deps.clusterId(), last.minute, last.process);
+    await this.#deps.store.put(key, utf8(JSON.stringify(minutes)));
     this.#mayHaveObjects = true;
     return true;
   }
@@ -49,8 +52,14 @@ export class ArchivedMinutes {
     if (!this.#mayHaveObjects) return;
     const keys = await this.#keys();
     const move = async (key: string): Promise<void> => {
-      for (const minute of await this.#read(key)) await write(minute);
-      await this.#deps.store.delete(key);
+      try {
+        for (const minute of await this.#read(key)) await write(minute);
+        await this.#deps.store.delete(key);
+      } catch (error) {
+        if (!(error instanceof ArchiveDamage)) throw error;
+        this.#unreadableKeys.add(key);
+        this.#deps.log.warn("a file of metrics is skipped", { error: error.message });
+      }
     };
     for (let at = 0; at < keys.length; at += objectsAtOnce) {
       await Promise.all(keys.slice(at, at + objectsAtOnce).map(move));
@@ -73,13 +82,9 @@ export class ArchivedMinutes {
 
   async #keys(): Promise<readonly string[]> {
     const keys: string[] = [];
-    for await (const { key } of this.#deps.store.list(this.#prefix())) {
-      if (/\/\d+-[\w.-]+\.json$/.test(key)) keys.push(key);
+    for await (const { key } of this.#deps.store.list(metricsPrefix(this.#deps.clusterId()))) {
+      if (clusterOfMetricsKey(key) !== undefined && !this.#unreadableKeys.has(key)) keys.push(key);
     }
     return keys;
-  }
-
-  #prefix(): string {
-    return `metrics/${this.#deps.clusterId()}/`;
   }
 }

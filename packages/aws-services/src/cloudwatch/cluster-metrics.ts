@@ -15,7 +15,7 @@ import type { MetricsSource } from "./points.ts";
 export interface ClusterMetricsDeps
   extends Omit<SystemTableDeps, "parseContext">, InsightDeps, Pick<StoredSeriesDeps, "keepsMetrics"> {
   /** The archive, if the cluster has one. */
-  readonly history?: ObjectStore | undefined;
+  readonly archive?: ObjectStore | undefined;
   readonly log: Logger;
   readonly series: MinuteSeries;
   readonly router: string;
@@ -31,7 +31,8 @@ export interface ClusterMetrics {
 }
 
 export function openClusterMetrics(deps: ClusterMetricsDeps): ClusterMetrics & { readonly metrics: StoredSeries } {
-  const { clock, region, accountId, series, log, history: store } = deps;
+  const { clock, region, accountId, series, log } = deps;
+  const store = deps.keepsMetrics === true ? deps.archive : undefined;
   const table = new MetricsTable({ ...deps, parseContext: { region, accountId } });
   const archived = store && new ArchivedMinutes({ store, log, clusterId: () => deps.follower.map().clusterId });
   const metrics = new StoredSeries({ ...deps, table, archived });

@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
+import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
 import { KnownNodes } from "../src/map/real-known-nodes.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "azimuth-known-"));
@@ -13,7 +14,8 @@ const founders = [node(1), node(2)];
 function open(name: string) {
   const warnings: string[] = [];
   const log = { warn: (message: string) => warnings.push(message) };
-  return { warnings, known: new KnownNodes(join(folder, name), founders, log as never) };
+  const clock = new ManualClock();
+  return { warnings, clock, known: new KnownNodes(join(folder, name), founders, log as never, clock) };
 }
 
 test("a restarted router knows the nodes that have replaced its members, and forgets removed ones", () => {
@@ -35,4 +37,26 @@ test("a damaged file or a missing folder is logged, and the router keeps its mem
   const missing = open("missing/file");
   missing.known.remember([node(7)]);
   assert.deepEqual([missing.known.members, missing.warnings], [founders, ["could not store the known nodes"]]);
+});
+
+test("a failed write is logged once, and is repeated after a minute instead of at each change of the map", () => {
+  const { known, warnings, clock } = open("late/file");
+  for (let change = 0; change < 3; change++) known.remember([node(7)]);
+  clock.advance(60_000);
+  assert.deepEqual(warnings, ["could not store the known nodes"]);
+  mkdirSync(join(folder, "late"));
+  known.remember([node(7)]);
+  assert.deepEqual(open("late/file").known.members, founders);
+  clock.advance(60_000);
+  assert.deepEqual([open("late/file").known.members, warnings.length], [[node(7), ...founders], 1]);
+});
+
+test("other nodes are written at once, and replace a write that waits for its retry", () => {
+  const { known, clock } = open("later/file");
+  known.remember([node(7)]);
+  mkdirSync(join(folder, "later"));
+  known.remember([node(8)]);
+  assert.deepEqual(open("later/file").known.members, [node(8), ...founders]);
+  clock.advance(60_000);
+  assert.deepEqual(open("later/file").known.members, [node(8), ...founders]);
 });

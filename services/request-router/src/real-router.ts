@@ -88,7 +88,7 @@ function start(
   const regions = openRegions({ clock, random, faults, scope, log, tlsFolder: tls.folder }, args.regions);
   const buckets = { ...args.buckets, scope };
   const isComplete = (): boolean => router.map().isArchiveEncrypted === true;
-  const known = args.knownNodesFile ? new KnownNodes(args.knownNodesFile, config.members, log) : undefined;
+  const known = args.knownNodesFile ? new KnownNodes(args.knownNodesFile, config.members, log, clock) : undefined;
   const router: RequestRouter = createRequestRouter(
     {
       clock,

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import { freePorts } from "../../scripts/bench/processes.ts";
-import { eventually } from "../wait.ts";
+import { untilReplicated } from "../until-replicated.ts";
 
 export const kinds = ["file", "link", "dangling link", "folder"] as const;
 
@@ -42,16 +42,9 @@ export class UserProject {
     return this.succeed("start", "--port", `${port}`, "--console-port", `${consolePort}`, ...words);
   }
 
-  /** Waits until every partition has a leader and three current replicas. */
   untilReplicated(): Promise<void> {
-    return eventually(
-      () => {
-        const { partitions } = JSON.parse(this.succeed("status", "--json")) as ClusterStatus;
-        const impaired = partitions.filter((each) => each.leader === null || each.replicas.length < 3 || each.impaired);
-        assert.ok(partitions.length > 0 && impaired.length === 0, JSON.stringify(impaired));
-      },
-      { pollMs: 250, limitMs: 120_000 },
-    );
+    const readStatus = () => JSON.parse(this.succeed("status", "--json")) as ClusterStatus;
+    return untilReplicated(readStatus, { pollMs: 250, limitMs: 120_000 });
   }
 
   /** Adds an entry of the user's. Returns the paths that it consists of. */

@@ -1,5 +1,6 @@
 // Builds the command lines of a cluster's storage nodes, routers and console from its topology and its start options.
 // It knows nothing of the machine: the caller supplies addresses and paths (local-plan.ts, deploy/kubernetes/plan.ts).
+import { formatMembers as formatGrpcMembers } from "@azimuth/foundation/members.ts";
 import type { PlacedProcess, RegionTopology } from "@azimuth/model/topology.ts";
 import { formatMembers, type Member } from "@azimuth/operator/members.ts";
 import type { ClusterOptions } from "@azimuth/operator/options.ts";
@@ -76,7 +77,7 @@ export function serviceSpecs(deployment: Deployment): readonly ServiceSpec[] {
 
 /** Formats the value of `--members`, from which nodes and routers learn the gRPC addresses of all nodes. */
 export function membersFlag(nodes: readonly Omit<Member, "http">[], grpcOf: (index: number) => string): string {
-  return nodes.map(({ name, zone }, index) => `${name}=${zone}=${grpcOf(index)}`).join(",");
+  return formatGrpcMembers(nodes.map(({ name, zone }, index) => ({ name, zone: zone ?? "", endpoint: grpcOf(index) })));
 }
 
 export function membersOf(specs: readonly ServiceSpec[]): readonly Member[] {

@@ -11,11 +11,11 @@ after(() => rmSync(folder, { recursive: true }));
 const node = (number: number) => ({ name: `node-${number}`, zone: "az-1", endpoint: `node-${number}:7101` });
 const founders = [node(1), node(2)];
 
-function open(name: string) {
+function open(name: string, members = founders) {
   const warnings: string[] = [];
   const log = { warn: (message: string) => warnings.push(message) };
   const clock = new ManualClock();
-  return { warnings, clock, known: new KnownNodes(join(folder, name), founders, log as never, clock) };
+  return { warnings, clock, known: new KnownNodes(join(folder, name), members, log as never, clock) };
 }
 
 test("a restarted router knows the nodes that have replaced its members, and forgets removed ones", () => {
@@ -23,6 +23,13 @@ test("a restarted router knows the nodes that have replaced its members, and for
   known.remember([node(2), node(7), node(8)]);
   known.remember([node(8), node(9)]);
   assert.deepEqual(open("replaced").known.members, [node(8), node(9), ...founders]);
+});
+
+test("a router that is given the members of another cluster does not return to the remembered one", () => {
+  open("other").known.remember([node(7)]);
+  const others = founders.map((member) => ({ ...member, endpoint: `other-${member.endpoint}` }));
+  assert.deepEqual(open("other", others).known.members, others);
+  assert.deepEqual(open("other", [node(2), node(3)]).known.members, [node(7), node(2), node(3)]);
 });
 
 test("a router of the founding nodes writes no file", () => {

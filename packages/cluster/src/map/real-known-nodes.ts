@@ -1,5 +1,8 @@
 // Remembers the cluster's nodes in a file, for `--known-nodes`. A router finds the cluster through `--members`, which
 // in a container is fixed. Without this file it could not start again once all of those nodes have been replaced.
+//
+// The file also has the `--members` that led to these nodes. A router keeps the first cluster that responds, so with
+// entirely different members it must not try the remembered nodes: their cluster may still be running.
 import { existsSync, readFileSync } from "node:fs";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import { replaceDurably } from "@azimuth/foundation/disk/real-durability.ts";
@@ -23,8 +26,10 @@ export class KnownNodes {
     this.#clock = clock;
     this.#configured = configured;
     try {
-      const text = existsSync(path) ? readFileSync(path, "utf8").trim() : "";
-      if (text !== "") this.#added = this.#notConfigured(parseMembers(text));
+      const [text = "", members = ""] = existsSync(path) ? readFileSync(path, "utf8").split(/\r?\n/) : [];
+      const added = text === "" ? [] : this.#notConfigured(parseMembers(text));
+      const isConfigured = ({ endpoint }: Member): boolean => configured.some((each) => each.endpoint === endpoint);
+      if (members === "" || parseMembers(members).some(isConfigured)) this.#added = added;
     } catch (error) {
       log.warn("could not read the known nodes", { path, error: String(error) });
     }
@@ -49,7 +54,7 @@ export class KnownNodes {
   #store(added: readonly Member[]): string | undefined {
     const text = formatMembers(added);
     try {
-      replaceDurably(this.#path, `${text}\n`);
+      replaceDurably(this.#path, `${text}\n${formatMembers(this.#configured)}\n`);
       this.#added = added;
       this.#failed = undefined;
       return undefined;

@@ -22,8 +22,13 @@ async function setUp() {
     new Proxy(clock, {
       get: (_, name) => Reflect.get(changes, name) ?? Reflect.get(clock, name).bind(clock),
     });
+  const nodeApi = { status: 200, requests: [] as string[] };
   const fetchJson: FetchJson = async (url, { method = "GET", body }) => {
-    const { port, pathname: path } = new URL(url);
+    const { port, pathname: path, host, search } = new URL(url);
+    if (path === "/nodes") {
+      nodeApi.requests.push(`${host}${search}`);
+      return { kind: "reply", status: nodeApi.status, body: {} };
+    }
     return {
       kind: "reply",
       status: 200,
@@ -37,7 +42,7 @@ async function setUp() {
       {
         name: "a",
         run: "1",
-        specs: [specOf(`node-${at + 1}`, "az-1")],
+        specs: [specOf(`node-${at + 1}`, "az-1", { admin: `node-${at + 1}:9` })],
         stopLimitMs: 100,
         restartDelayMs: 10,
         shutdownOrder: [],
@@ -79,7 +84,8 @@ async function setUp() {
     await pass(90_000);
     return { ...(await running.verdict), logged: running.history?.()?.faults ?? [] };
   };
-  return { deps, post, pass, run, changedClock, ids: async () => (await deps.listFaults()).map(({ id }) => id) };
+  const ids = async () => (await deps.listFaults()).map(({ id }) => id);
+  return { deps, post, pass, run, changedClock, ids, nodeApi };
 }
 
 const kill = { atMs: 0, fault: { kind: "kill", target: "az-1", forMs: 10_000 } } as const;
@@ -208,4 +214,58 @@ test("a pause that another step ends has its true duration", async () => {
 
 test("a malformed claim is rejected", async () => {
   assert.match((await (await setUp()).post("/claim", { id: "a", holder: 7 })).problems.join(), /A claim needs an "id"/);
+});
+
+/** A claim that has drained node-2, and whose process the test can kill. */
+async function setUpDrain() {
+  const cluster = await setUp();
+  let isKilled = false;
+  const sendClaim: typeof cluster.deps.sendClaim = async (request) =>
+    isKilled ? { status: 502, body: {} } : cluster.deps.sendClaim(request);
+  const claim = (await Claim.take({ ...cluster.deps, sendClaim }, "a drill")) as Claim;
+  claim.setDrained(["node-2"]);
+  await cluster.pass(50);
+  return { ...cluster, claim, killHolder: () => void (isKilled = true) };
+}
+
+const undoRequest = "node-2:9?name=node-2&action=use";
+
+test("the drain of a killed holder ends with its claim, also if one of its faults kept the node down", async () => {
+  const { deps, claim, killHolder, pass, ids, nodeApi } = await setUpDrain();
+  await withClaim(deps, claim).inject({ kind: "kill", target: "node-2" });
+  await pass(2 * claimLeaseMs);
+  assert.deepEqual([nodeApi.requests, await ids()], [[], ["kill node-2"]]);
+  killHolder();
+  await pass(2 * claimLeaseMs);
+  assert.deepEqual([nodeApi.requests, await ids()], [[undoRequest], []]);
+});
+
+test("the agents leave a drain that the holder has ended, and those of a holder that releases its claim", async () => {
+  const undone = await setUpDrain();
+  undone.claim.setDrained([]);
+  await undone.pass(50);
+  undone.killHolder();
+  const released = await setUpDrain();
+  released.claim.setDrained(["node-1"]);
+  await released.claim.release();
+  for (const { pass, nodeApi, deps } of [undone, released]) {
+    await pass(claimLeaseMs + 50);
+    assert.deepEqual([nodeApi.requests, typeof (await Claim.take(deps, "the next"))], [[], "object"]);
+  }
+});
+
+test("an agent repeats an undo until it succeeds, a minute has passed, or the next holder drains the node", async () => {
+  for (const end of ["success", "time", "next holder"]) {
+    const { deps, killHolder, pass, nodeApi } = await setUpDrain();
+    nodeApi.status = 503;
+    killHolder();
+    await pass(claimLeaseMs + 5_000);
+    assert.ok(nodeApi.requests.length > 1, end);
+    if (end === "success") nodeApi.status = 200;
+    if (end === "next holder") ((await Claim.take(deps, "the next")) as Claim).setDrained(["node-2"]);
+    await pass(end === "time" ? 60_000 : 2_000);
+    nodeApi.requests.length = 0;
+    await pass(5_000);
+    assert.deepEqual(nodeApi.requests, [], end);
+  }
 });

@@ -50,6 +50,7 @@ import { ShutdownNotice } from "./shutdown-notice.ts";
 import { createSupervisor, type Supervisor } from "./supervisor.ts";
 import type { SupervisorConfig, SupervisorDeps } from "./supervisor.ts";
 import { createFaultNotifier } from "./fault-notifier.ts";
+import { undoDrain } from "./undo-drain.ts";
 
 export interface HostAgentDeps extends SupervisorDeps {
   readonly fetchJson: FetchJson;
@@ -121,7 +122,10 @@ class Agent implements HostAgent {
       reportOf: (name) => this.#supervisor.report(name),
       revive: (name) => this.#revive(name),
     });
-    this.#claim = new ClaimKeeper(clock, this.#manager);
+    this.#claim = new ClaimKeeper(clock, this.#manager, (name, isCancelled) => {
+      if (this.#adminOf.get(name) === undefined) return;
+      void undoDrain({ clock, log, fetchJson, adminAddressOf: (own) => this.#adminAddressOf(own) }, name, isCancelled);
+    });
     this.#supervisor = createSupervisor(deps, {
       ...config,
       // An empty variable counts as none.

@@ -678,6 +678,19 @@ test("a step waits for the drain before it, and the drill undoes only its own dr
   assert.match(verdictText(verdict, { colour: false }), /Operations\n  Drain of node-1: finished after /);
 });
 
+test("the claim lists a drill's own drains from before their start until their undo", async () => {
+  const { more, requests } = mockOperations({ draining: ["node-2"] });
+  const claim = { loss: undefined, setDrained: (names: readonly string[]) => void requests.push(`[${names.join()}]`) };
+  const drain = operation("drain", "node-1");
+  await cluster({ more: { ...more, claim } }).run(
+    drillOf(drain, operation("undo", "node-1"), operation("drain", "node-2"), drain),
+  );
+  assert.equal(
+    requests.filter((each) => !each.startsWith("empty")).join(" "),
+    "[node-1] drain node-1 use node-1 [] drain node-2 [node-1] drain node-1 use node-1 []",
+  );
+});
+
 test("a drill that is stopped during a drain undoes it", async () => {
   const { more, requests } = mockOperations({ blocker: "node-2 is down." });
   const { outcome } = await cluster({ more }).run(drillOf(operation("drain", "node-1")), { stopAt: 2_000 });

@@ -1,6 +1,6 @@
 // The claim with which a drill, an incident or the tour reserves a cluster. The host agents keep it, because a console
 // and a terminal both reach them, and they outlive either. It is a lease: when its holder stops renewing it, the agents
-// end it together with the holder's faults. An agent that does not respond cannot refuse a claim.
+// end it together with the holder's faults and drains. An agent that does not respond cannot refuse a claim.
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { AgentRequest } from "../agent-commands.ts";
@@ -18,6 +18,8 @@ export interface ClaimRequest {
   readonly holder: string | null;
   /** Whether it may use an open connection. After a suspension, the agent has closed that. */
   readonly isRenewal?: boolean;
+  /** The nodes that the holder has drained, and that their agents put back into service if the claim expires. */
+  readonly drained?: readonly string[];
 }
 
 /** Responds with 200, with 409 if the claim has another holder, or with 404 if the cluster is too old for claims. */
@@ -31,7 +33,7 @@ export interface ClaimDeps {
 
 export class Claim {
   readonly #deps: ClaimDeps;
-  readonly #request: ClaimRequest;
+  #request: ClaimRequest;
   #timer: Timer | undefined;
   #renewal: Promise<void> | undefined;
   #renewedAt = -Infinity;
@@ -59,6 +61,13 @@ export class Claim {
 
   get id(): string {
     return this.#request.id;
+  }
+
+  /** Tells the agents which drains end if the claim expires. It does not wait, because an agent may be down. */
+  setDrained(names: readonly string[]): void {
+    this.#request = { ...this.#request, drained: names };
+    // A renewal in progress has the previous list.
+    void Promise.resolve(this.#renewal).then(() => this.#timer && this.#renew());
   }
 
   /** Returns whether the holder may still act. It asks the cluster only if the claim may have expired. */

@@ -40,7 +40,7 @@ export interface DrillDeps extends ServiceDeps {
   readonly service: Service;
   inject(spec: FaultSpec, lease?: Claim["lease"]): Promise<InjectedSpec>;
   /** The drill's claim on the cluster. If it is lost, the drill ends without a verdict. */
-  readonly claim?: Pick<Claim, "loss"> | undefined;
+  readonly claim?: Pick<Claim, "loss" | "setDrained"> | undefined;
   /** Ends every fault and restarts the stopped processes. Returns a message for each problem that remains. */
   heal(): Promise<readonly string[]>;
   /** Returns all active faults, including those that the drill did not inject. */

@@ -77,20 +77,18 @@ export class OperationSteps {
     if (step.change === "lose") return this.#lose(context, step, names);
     for (const name of step.change === "undo" ? names : []) this.#undosByNode.set(name, this.#undosOf([name]) + 1);
     for (const { name, isDraining } of step.change === "drain" ? view.nodes : []) {
-      if (names.includes(name) && !isDraining) this.#drained.add(name);
+      if (names.includes(name) && !isDraining) this.#markDrained(name, true);
     }
     const { state } = await this.#perform(context, { ...step, change: step.change }, names, beforeStop);
     const hasLeft = step.change === "undo" || step.change === "remove";
-    if (hasLeft && state === "finished") for (const name of names) this.#drained.delete(name);
+    if (hasLeft && state === "finished") for (const name of names) this.#markDrained(name, false);
   }
 
   /** Puts the nodes that the steps have left drained back into service, unless the cluster is deleted anyway. */
   async undoDrains(): Promise<void> {
     const { clock, operations, discardsData, claim } = this.#deps;
-    const names = [...this.#drained];
-    this.#drained.clear();
     if (operations === undefined || discardsData === true) return;
-    for (const name of names) {
+    for (const name of this.#drained) {
       const { state } =
         claim?.loss !== undefined
           ? { state: "abandoned" }
@@ -104,6 +102,7 @@ export class OperationSteps {
               },
               { id: name, change: "undo", targets: [name], withinMs: undoMsMax },
             );
+      this.#markDrained(name, false);
       // The drain was refused, or someone else has undone it or removed the node.
       if (state === "refused") continue;
       this.#addNote(
@@ -165,6 +164,13 @@ export class OperationSteps {
     if (end.state !== "finished" && !isUndoneByStep) ending.end();
     await reporting;
     return end;
+  }
+
+  /** The claim has the list too, so that the host agents undo the drains if this process is killed. */
+  #markDrained(name: string, isDrained: boolean): void {
+    if (isDrained) this.#drained.add(name);
+    else this.#drained.delete(name);
+    this.#deps.claim?.setDrained([...this.#drained]);
   }
 
   #undosOf(names: readonly string[]): number {

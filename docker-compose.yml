@@ -217,6 +217,9 @@ services:
     command: >-
       services/console/src/main.ts --listen 0.0.0.0:8080 --history /data/history
       --declared-tables /tables/declared-tables.json
+    # The containers that measure get the CPUs first. With the default of 1024, a busy machine gives each container an
+    # equal part, and a drill's own delays cost it the verdict whenever a zone starts.
+    cpu_shares: &measuring 16384
     environment:
       AZIMUTH_BALANCER: http://balancer:8000
       AZIMUTH_CLUSTER: *cluster
@@ -241,6 +244,7 @@ services:
     pull_policy: never
     profiles: [command-line]
     entrypoint: [azimuth]
+    cpu_shares: *measuring
     logging: *logging
     init: true
     # The command changes to the owner of the folder.
@@ -255,6 +259,7 @@ services:
     <<: *process
     profiles: [shop]
     command: deploy/compose/load-balancer.ts
+    cpu_shares: *measuring
     # It exits if the service does not start, so that `up --wait` fails.
     restart: "no"
     environment:

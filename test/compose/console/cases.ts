@@ -108,7 +108,7 @@ function buttonCases(target: string): readonly Case[] {
   const press = (action: string, undo?: string): Pick<Case, "name" | "inject"> => ({
     name: `button ${action} ${target}`,
     async inject({ api }) {
-      await api(action, { target });
+      await (action === "restart" ? api("planned-stop", { action, target, waitMs: 15_000 }) : api(action, { target }));
       return () => undo && api(undo, { target });
     },
   });

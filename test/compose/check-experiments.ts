@@ -17,6 +17,9 @@ process.stdout.write("the experiments work\n");
 
 function checkShop(folder: string): Promise<void> {
   const down = "docker compose --profile shop down --volumes --timeout 0";
+  // A slow machine cannot sustain the default rate. check-readme.ts uses the unchanged file.
+  const file = join(folder, "docker-compose.yml");
+  writeFileSync(file, readFileSync(file, "utf8").replace("    traffic:\n", "$&      rate: 12\n"));
   return withProject({ name: "azimuth-shop-check", folder, down }, async (project) => {
     // The images are built already, and the engine may have no network.
     const [up = ""] = blockOf("docs/guides/compose.md", "--profile shop up").replaceAll(" --build", "").split("\n");
@@ -24,8 +27,7 @@ function checkShop(folder: string): Promise<void> {
     await project.run(up);
     assert.equal((await fetch(`http://127.0.0.1:${project.ports["AZIMUTH_SHOP_PORT"]}/products`)).status, 200);
     assert.match(await project.run("docker compose run --rm azimuth env"), /AWS_ACCESS_KEY_ID='AKIAAZIMUTHCOMPOSE00'/);
-    // The lower rate leaves a margin on a slow machine.
-    await project.run(`${drill} --rate 15`);
+    await project.run(drill);
     // The causes are ordered by their counts, and that of the failover's failed calls depends on the machine.
     assert.ok(causesOf(reportIn(folder, "zone-loses-power")).includes("dead instance"));
 
@@ -46,7 +48,9 @@ function checkShop(folder: string): Promise<void> {
     assert.match(observed.join("\n"), /^instance-2 was killed/m);
 
     await project.run(`SHOP_FLAW=write-behind ${up}`);
-    assert.match(await project.run(drill, 1), /acknowledged by instance-2 within .* before it was killed/);
+    // At a lower rate, the instance might hold no order when it is killed.
+    const lost = await project.run(`${drill} --rate 30`, 1);
+    assert.match(lost, /acknowledged by instance-2 within .* before it was killed/);
     await checkKillByHand(project);
     await checkExercise(project);
     await checkScript(project, folder);

@@ -53,7 +53,7 @@ export async function withProject(
     const first = await execute(line, onOutput);
     // A drill that has no verdict because of the machine shows nothing about the product, so it is run once more.
     const isOverloaded =
-      line.includes(" drill run ") &&
+      / drill (run|observe) /.test(line) &&
       first.actual === 2 &&
       /no verdict\..*machine (is|was) overloaded/.test(first.output);
     const { actual, output } = isOverloaded ? await execute(line, onOutput) : first;

@@ -41,8 +41,8 @@ function causesOf(blockers: readonly Blocker[] = []): readonly string[] {
 }
 
 /** Makes node-4 an empty spare, and applies faults before it is used again. */
-async function withSpare(seed: string, ...faults: readonly object[]) {
-  const cluster = await startCluster(seed);
+async function withSpare(seed: string, faults: readonly object[], options: Partial<WorldOptions> = {}) {
+  const cluster = await startCluster(seed, options);
   await cluster.ask(nodeActionCommand("node-4", "drain"));
   await cluster.wait(8000);
   assert.equal(cluster.heldBy("node-4"), 0);
@@ -75,7 +75,7 @@ for (const [node, syncTimes] of [
 }
 
 test("a drain waits for a target whose disk is full, and goes on once that has space", async () => {
-  const cluster = await withSpare("full", { kind: "full-disk", forMs: 40_000 });
+  const cluster = await withSpare("full", [{ kind: "full-disk", forMs: 40_000 }]);
   cluster.inject({ kind: "kill", target: "az-2" });
   await cluster.wait(5000);
   const { blockers = [] } = await cluster.ask({ operation: "CheckDrain", name: "node-1" });
@@ -90,6 +90,33 @@ test("a drain waits for a target whose disk is full, and goes on once that has s
   assert.deepEqual(await cluster.failures(25_000), []);
   assert.deepEqual([cluster.heldBy("node-1"), cluster.pending()], [0, []]);
 });
+
+for (const [what, cut] of [
+  ["in both directions", { target: "router-2", from: "node-4" }],
+  ["for its responses", { target: "node-4", from: "router-2", oneWay: true }],
+] as const) {
+  test(`a drain waits for a target whose link to a router is cut ${what}`, async () => {
+    const cluster = await withSpare("unreached", [{ kind: "cut", ...cut, forMs: 25_000 }], { maskGrayFailures: false });
+    await cluster.ask(nodeActionCommand("node-1", "drain"));
+    assert.deepEqual(await cluster.failures(15_000), []);
+    assert.deepEqual([cluster.heldBy("node-4"), cluster.waitsFor("drain")], [0, ["node-4 unreached"]]);
+    assert.deepEqual(await cluster.failures(20_000), []);
+    assert.equal(cluster.heldBy("node-1"), 0);
+  });
+}
+
+for (const [what, fault] of [
+  ["reaches its target through a relay", { kind: "cut", from: "node-4" }],
+  ["is cut off from everything", { kind: "cut" }],
+  ["is down", { kind: "kill" }],
+] as const) {
+  test(`a drain does not wait for a router that ${what}`, async () => {
+    const cluster = await withSpare("reached", [{ ...fault, target: "router-2" }]);
+    await cluster.ask(nodeActionCommand("node-1", "drain"));
+    await cluster.wait(10_000);
+    assert.equal(cluster.heldBy("node-1"), 0);
+  });
+}
 
 test("a drain begins no copy that would fill its target", async () => {
   const totalBytes = 2 ** 32;
@@ -110,7 +137,7 @@ test("a drain begins no copy that would fill its target", async () => {
 });
 
 test("a table that is created during such a drain avoids the full disk", async () => {
-  const cluster = await withSpare("new table", { kind: "full-disk" });
+  const cluster = await withSpare("new table", [{ kind: "full-disk" }]);
   await cluster.ask(nodeActionCommand("node-1", "drain"));
   const context = { time: cluster.world, clients: [cluster.client] } as unknown as WorkloadContext;
   await within(cluster.world, 60_000, createTable(context, "later", false), "there is no table");
@@ -118,7 +145,7 @@ test("a table that is created during such a drain avoids the full disk", async (
 });
 
 test("a forced drain does not wait", async () => {
-  const cluster = await withSpare("forced", { kind: "full-disk" });
+  const cluster = await withSpare("forced", [{ kind: "full-disk" }]);
   await cluster.ask(nodeActionCommand("node-1", "drain"));
   await cluster.wait(5000);
   assert.equal(cluster.heldBy("node-4"), 0);
@@ -128,7 +155,10 @@ test("a forced drain does not wait", async () => {
 });
 
 test("an undo cancels the moves that wait for a slow target, also while a zone is down", async () => {
-  const cluster = await withSpare("undo", { kind: "slow-disk", ms: 800 }, { kind: "kill", target: "az-2" });
+  const cluster = await withSpare("undo", [
+    { kind: "slow-disk", ms: 800 },
+    { kind: "kill", target: "az-2" },
+  ]);
   await cluster.ask(nodeActionCommand("node-1", "drain"));
   assert.deepEqual(await cluster.failures(10_000), []);
   assert.deepEqual([cluster.heldBy("node-1"), cluster.waitsFor("drain")], [9, ["node-4 slow-disk"]]);

@@ -5,6 +5,8 @@ import { protocolVersion } from "./map/key-splits.ts";
 
 /** Nodes of older versions ignore the body. Its second byte tells a node the router's version. */
 export const takeExpiredBody = Uint8Array.of(1, protocolVersion);
+/** The body of a router that hears no responses. A node could not tell that from the arriving probes alone. */
+export const unansweredBody = Uint8Array.of(...takeExpiredBody, 1);
 
 /** The member that a node adds to its response if it has counts. */
 export interface ExpiredReport {

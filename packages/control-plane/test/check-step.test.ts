@@ -69,6 +69,9 @@ const transfer: PlannedStep = { kind: "transfer", record, to: 3 };
 const [slow, full] = [{ hasSlowDisk: true }, { lacksSpace: true }];
 const tooLarge = { ofLeader: { bytes: 1000 }, reported: { 4: { spareBytes: 999 } } };
 const relayedBy = (via: number) => ({ links: { heard: [1, 4], relayed: [{ peer: 1, via }] } });
+/** Returns reports by which a router reaches only these nodes. */
+const reaching = (...reached: readonly number[]) =>
+  Object.fromEntries(nodes.map((node) => [node, { routers: reached.includes(node) ? ["router-1"] : [] }]));
 
 const cases: readonly (readonly [string, Situation, PlannedStep, readonly string[]])[] = [
   ["a leader stops in a healthy cluster", {}, stop(1), []],
@@ -134,6 +137,23 @@ const cases: readonly (readonly [string, Situation, PlannedStep, readonly string
     transfer,
     ["node-3 cut-link"],
   ],
+  ["a leader hands over to a node that a router misses", { reported: reaching(1, 2) }, transfer, ["node-3 unreached"]],
+  ["a leader hands over, and a router misses both nodes", { reported: reaching(2, 4) }, transfer, []],
+  ["a leader hands over, and a router reaches only its zone", { reported: reaching(1) }, transfer, []],
+  ["a leader hands over to a node of version 0.8", { reported: { ...reaching(1, 2), 3: {} } }, transfer, []],
+  [
+    "a replica moves to a node that a router misses",
+    { reported: reaching(1, 2, 3) },
+    place(false),
+    ["node-4 unreached"],
+  ],
+  ["a lost replica is rebuilt on a node that a router misses", { reported: reaching(1, 2, 3) }, place(true), []],
+  [
+    "a leader is removed, and a router misses a possible successor",
+    { moves: true, leader: 3, reported: reaching(2, 3, 4) },
+    promote,
+    ["node-1 unreached"],
+  ],
 ];
 
 for (const [what, situation, step, expected] of cases) {
@@ -176,6 +196,7 @@ const moves: readonly (readonly [string, Situation, readonly string[]])[] = [
     { leader: 3, transfers: failedTwice() },
     ["add-voter 4", "remove 3"],
   ],
+  ["hands over to the voter that the routers reach", { leader: 3, reported: reaching(2, 3, 4) }, ["transfer-leader"]],
   ["waits for a slow target", { reported: { 4: slow } }, []],
   ["is cancelled if it keeps a split waiting", { reported: { 4: slow }, ofLeader: { splitAt: "8" } }, ["remove 4"]],
   ["goes on after its own copy has used the free space", tooLarge, ["add-voter 4", "remove 3"]],

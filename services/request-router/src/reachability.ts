@@ -5,7 +5,7 @@
 // responds again. Silent nodes are tried last but not excluded, so if all are silent, all are tried. The router is
 // healthy while it reaches nodes in a majority of zones, because no leader can exist without them.
 import { rankOf, type AnnouncedHealth } from "@azimuth/replication/health/health-rank.ts";
-import { takeExpiredBody, type ExpiredReport } from "@azimuth/cluster/expired-counts.ts";
+import { takeExpiredBody, unansweredBody, type ExpiredReport } from "@azimuth/cluster/expired-counts.ts";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import { decodeBody } from "@azimuth/rpc/body-codec.ts";
@@ -59,6 +59,8 @@ interface Contact {
   /** When the node last responded to any request. */
   heardAt: number;
   silent: boolean;
+  /** Whether the last ping has timed out. */
+  isUnanswered?: boolean;
   /** Its zone, once it has been pinged in a round. */
   zone?: string;
 }
@@ -75,6 +77,8 @@ export function createReachability(deps: ReachabilityDeps): Reachability {
     return contact;
   };
 
+  const isRecent = ({ heardAt }: Contact): boolean => heardAt >= clock.now() - recentMs;
+
   const ping = (name: string): void => {
     const sentAt = clock.now();
     // A node whose zone is shifted for its slow network may never respond in time.
@@ -82,7 +86,10 @@ export function createReachability(deps: ReachabilityDeps): Reachability {
       if (hasBody(response)) deps.ranks?.noteShift(name, decodeBody<PingResponse>(response.body).isShifted === true);
     };
     const timeouts = { silenceMs: pingTimeoutMs, mostMs: pingTimeoutMs, late: { withinMs: latePingMsMax, accept } };
-    observed.request(name, { ...pingRequest, requestToken: empty, body: takeExpiredBody }, timeouts, (result) => {
+    const contact = contactOf(name);
+    const body = contact.isUnanswered === true && !isRecent(contact) ? unansweredBody : takeExpiredBody;
+    observed.request(name, { ...pingRequest, requestToken: empty, body }, timeouts, (result) => {
+      contact.isUnanswered = result.kind === "timeout";
       if (result.kind === "timeout") deps.ranks?.timedOut(name);
       if (result.kind === "disconnected") deps.ranks?.disconnected(name);
       if (result.kind !== "response" || !hasBody(result)) return;
@@ -162,8 +169,7 @@ export function createReachability(deps: ReachabilityDeps): Reachability {
       }
       return reached.size * 2 > zones.size;
     },
-    responding: () =>
-      [...contacts].filter(([, { heardAt }]) => heardAt >= clock.now() - recentMs).map(([name]) => name),
+    responding: () => [...contacts].filter(([, contact]) => isRecent(contact)).map(([name]) => name),
     peerUp(name) {
       if (running) ping(name);
     },

@@ -17,7 +17,7 @@ import { settleIndexesMethod } from "@azimuth/partition/indexes/settled-indexes.
 import type { Partition } from "@azimuth/partition/partition.ts";
 import { keepPastMethod, type PastStates } from "@azimuth/partition/past-states.ts";
 import type { PartitionReply } from "@azimuth/partition/requests.ts";
-import { takeExpiredBody, type ExpiredCounts } from "@azimuth/cluster/expired-counts.ts";
+import { takeExpiredBody, unansweredBody, type ExpiredCounts } from "@azimuth/cluster/expired-counts.ts";
 import { sharesKey } from "@azimuth/placement/boundary.ts";
 import { decodeShaped, encodeBody, MalformedBody } from "@azimuth/rpc/body-codec.ts";
 import type { Plain, RequestMessage, ResponseMessage } from "@azimuth/rpc/messages.ts";
@@ -37,7 +37,7 @@ const empty = new Uint8Array(0);
 export interface RequestHandlerDeps {
   readonly clock: Clock;
   identify(): IdentifyResponse;
-  readonly probes: Pick<NodeProbes, "peerState" | "notePing">;
+  readonly probes: Pick<NodeProbes, "peerState" | "notePing" | "noteGone">;
   readonly versions?: Pick<PeerVersions, "notePing" | "isOutdated">;
   /** Returns whether a process reaches this node only through another. */
   isRelayed?(peer: string): boolean;
@@ -117,8 +117,8 @@ function answer(deps: RequestHandlerDeps, from: string, request: RequestMessage,
       return watch(deps, from, request, reply);
     case identifyMethod: {
       const isPing = request.body[0] === takeExpiredBody[0];
-      // A relayed ping must not let another node stop, because that node may be the relay.
-      if (isPing && deps.isRelayed?.(from) !== true) deps.probes.notePing(from);
+      if (isPing && request.body[2] === unansweredBody[2]) deps.probes.noteGone(from);
+      else if (isPing) deps.probes.notePing(from, { isRelayed: deps.isRelayed?.(from) === true });
       if (isPing) deps.versions?.notePing(from, request.body[1] ?? 0);
       const counts = isPing ? deps.expired?.take() : undefined;
       const health = isPing && { ...deps.health?.(), ...(deps.isShifted?.() === true && { isShifted: true }) };

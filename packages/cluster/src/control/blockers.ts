@@ -21,7 +21,9 @@ export type NodeCause =
   | "degraded"
   | "cut-link"
   | "slow-link"
-  | "relayed-link";
+  | "relayed-link"
+  /** The router `peer` does not reach it. */
+  | "unreached";
 
 /** What is wrong with a partition. The blocker's node is the one that the step concerns. */
 export type PartitionCause =
@@ -99,6 +101,11 @@ function describeBlocker({ cause, node, peer, need, partitions }: Blocker): stri
       return because(`has a slow link to ${peer}`, "Repair the link between them");
     case "relayed-link":
       return because(`reaches ${peer} only through another node`, "Repair the link between them");
+    case "unreached": {
+      const role = need === "replica" ? "get a replica" : "become the leader";
+      const remedy = "Wait until it has connected, or repair the link between them";
+      return `${peer} does not reach ${node}, which would ${role} of ${groups}. ${remedy}.`;
+    }
     case "no-leader":
       return `There is no leader of ${groups}. Wait for the election.`;
     case "no-quorum":

@@ -126,6 +126,8 @@ export interface NodeReport {
   /** The routers that reach the node directly, and whether others may still be looking for it after its start. */
   readonly routers?: readonly string[];
   readonly isNew?: boolean;
+  /** The routers that reach the node through a relay. Absent if none. */
+  readonly relayedRouters?: readonly string[];
   /** True if the node has been told that it may stop, perhaps by its peers during an upgrade. */
   readonly isStopping?: boolean;
   /** Version 0.8 does not report its links. */

@@ -2,7 +2,8 @@
 // (docs/internals/decisions/0042-safe-operations.md). It is pure, and every planned step of the cluster asks it.
 //
 // A step may not leave a group with worse quorums than it has (quorums.ts). One that causes an election also needs a
-// quorum that is fast enough to finish it. A node that has permission to stop counts as down.
+// quorum that is fast enough to finish it. A node that has permission to stop counts as down. Nor may a planned move
+// take a replica or a leadership out of a router's reach (router-reach.ts).
 import { mergeBlockers, type Need, type Blocker, type PartitionCause } from "@azimuth/cluster/control/blockers.ts";
 import type { PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
 import { replicaOn } from "@azimuth/cluster/map/replica-fate.ts";
@@ -11,6 +12,7 @@ import { nodeOfReplica, replicaIdOf } from "@azimuth/replication/host-api.ts";
 import type { ClusterView } from "../autoadmin/observations.ts";
 import { defectsOfNode, defectsOfReplica, isHeard, type Defect, type Effect, type Situation } from "./defects.ts";
 import { containing, isUnusable, lacking, quorumsOf, worsening } from "./quorums.ts";
+import { routersLostBy } from "./router-reach.ts";
 
 /** `nodes` and `node` are node numbers. `add`, `remove` and `to` are replica ids, where 0 means none. */
 export type PlannedStep = Stop | Placement | VoterChange | Transfer;
@@ -127,7 +129,8 @@ function checkPlacement(view: ClusterView, { record, node, remove, isRepair }: P
   }
   // A copy that could not become a voter would only be a burden.
   const add = replicaIdOf(0, node);
-  return checkVoterChange({ view, future: add }, { record, add, remove });
+  const blockers = checkVoterChange({ view, future: add }, { record, add, remove });
+  return [...blockers, ...checkRouters(view, record.partition, "replica", { from: remove, to: add })];
 }
 
 /** Returns whether a node can take replicas of these groups. Their sizes are those before compression. */
@@ -155,7 +158,10 @@ function checkVoterChange(situation: Situation, change: Omit<VoterChange, "kind"
     const report = view.observations.reports.get(nodeOfReplica(remove))?.report;
     const electing = report?.links === undefined && report?.isDegraded === true ? [after, before] : [after];
     const slow = electing.flatMap((quorums) => lacking(quorums, harmlessToElections));
-    return blockersOf(view, partition, "election", slow);
+    // Any new voter may win the election. A transfer can still avoid it while the learner is only planned.
+    const successors = situation.future !== undefined || leader.corrupted ? [] : votersAfter(leader.voters, change);
+    const unreached = successors.flatMap((to) => checkRouters(view, partition, "election", { from: remove, to }));
+    return [...blockersOf(view, partition, "election", slow), ...unreached];
   }
   const [ledBefore, ledAfter] = [containing(before, leader.replica), containing(after, leader.replica)];
   return blockersOf(view, partition, "quorum", worsening(ledBefore, ledAfter, ["slow", ...harmlessToElections]));
@@ -174,7 +180,23 @@ function checkTransfer(view: ClusterView, { record: { partition }, to }: Transfe
   const ofLink = (pair?.defects ?? []).filter(
     (defect) => defect.peer !== undefined && (isUnusable(defect) || (defect.effect === "slow" && !resigns)),
   );
-  return blockersOf(view, partition, "election", [...lacking(quorums, harmlessToElections), ...ofLink]);
+  return [
+    ...blockersOf(view, partition, "election", [...lacking(quorums, harmlessToElections), ...ofLink]),
+    ...checkRouters(view, partition, "election", { from: leader.replica, to }),
+  ];
+}
+
+/** Returns a blocker for each router that reaches the replica `from`, but not the replica `to`. */
+function checkRouters(
+  view: ClusterView,
+  group: number,
+  need: Need,
+  { from, to }: { readonly from: number; readonly to: number },
+): readonly Blocker[] {
+  const node = nodeOfReplica(to);
+  return routersLostBy(view, { from: nodeOfReplica(from), to: node }).map((peer) => {
+    return { cause: "unreached", node: nodeName(view, node), peer, need, partitions: [group] };
+  });
 }
 
 /** Returns the blockers of a group of which no leader reports. Its followers may know one that is silent. */

@@ -8,6 +8,7 @@ import { listText } from "@azimuth/foundation/text/words.ts";
 import type { ClusterView } from "../autoadmin/observations.ts";
 import { ignored, refused, type ControlDecision, type DecisionContext } from "../decide/decision.ts";
 import { checkStep } from "../safety/check-step.ts";
+import { coversMostZones } from "../safety/router-reach.ts";
 import { putMeta, type StopGrant } from "../state/control-records.ts";
 import type { ControlState } from "../state/control-state.ts";
 
@@ -99,11 +100,9 @@ function describeLastRouters(view: ClusterView, { routers, askedAt }: AskToStopC
     (view.observations.reports.get(number)?.receivedAt ?? -Infinity) >= (askedAt ?? 0);
   const contacts = members
     .filter(hasReported)
-    .flatMap(({ number, zone }) => routersAt(view, number).map((router) => ({ router, zone })));
-  const countZones = (places: readonly { readonly zone: string }[]): number =>
-    new Set(places.map(({ zone }) => zone)).size;
+    .flatMap(({ number }) => routersAt(view, number).map((router) => ({ router, number })));
   const serving = [...Map.groupBy(contacts, ({ router }) => router)]
-    .filter(([, reached]) => 2 * countZones(reached) > countZones(members))
+    .filter(([, reached]) => coversMostZones(view, (node) => reached.some(({ number }) => number === node.number)))
     .map(([router]) => router);
   const others = serving.filter((router) => !routers.includes(router));
   const stopping = others.filter((router) => grantsOf(view.state).some(({ name }) => name === router));

@@ -15,27 +15,33 @@ export interface NodeProbes {
   /** Forwards an operator's command on a permission to stop any processes. */
   askToStop(command: AskToStopCommand | ReleaseStopCommand, done: (permission: StopPermission) => void): void;
   /** Returns what the node's reports say for the sake of those permissions. */
-  reported(): Pick<NodeReport, "routers" | "isNew" | "isStopping">;
+  reported(): Pick<NodeReport, "routers" | "relayedRouters" | "isNew" | "isStopping">;
   /** Responds to a peer's request. */
   peerState(request: PeerStateRequest, done: (state: PeerStateResponse) => void): void;
   /** Records a router's ping. */
-  notePing(router: string): void;
-  /** Records the end of a connection. */
+  notePing(router: string, path: { readonly isRelayed: boolean }): void;
+  /** Records the end of a connection, or that a router hears no responses on it. */
   noteGone(peer: string): void;
 }
 
 export function createNodeProbes(deps: ReadinessDeps & Omit<StopPermissionDeps, "routers">): NodeProbes {
   const readiness = new NodeReadiness(deps);
   const routers = new RouterContacts(deps.clock);
+  // A relayed ping must not let another node stop, because that node may be the relay.
+  const relayed = new RouterContacts(deps.clock);
   const stop = new StopCoordinator({ ...deps, routers: () => routers.recent() });
   return {
     readiness: (done) => readiness.check(done),
     prepareStop: (done) => stop.request(done),
-    notePing: (router) => routers.notePing(router),
-    noteGone: (peer) => routers.noteGone(peer),
+    notePing: (router, { isRelayed }) => (isRelayed ? relayed : routers).notePing(router),
+    noteGone(peer) {
+      routers.noteGone(peer);
+      relayed.noteGone(peer);
+    },
     askToStop: (command, done) => stop.forward(command, done),
     reported: () => ({
       routers: routers.recent(),
+      ...(relayed.recent().length > 0 && { relayedRouters: relayed.recent() }),
       ...(routers.isNew && { isNew: true }),
       ...(stop.flag === "granted" && { isStopping: true }),
     }),

@@ -3,7 +3,7 @@
 import { mergeBlockers, type Blocker, type PendingOperation } from "@azimuth/cluster/control/blockers.ts";
 import type { NodeRecord, PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
 import { replicaOn } from "@azimuth/cluster/map/replica-fate.ts";
-import { createRing, type Ring } from "@azimuth/placement/ring.ts";
+import type { Ring } from "@azimuth/placement/ring.ts";
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import { isMentioned } from "../decide/node.ts";
 import { chooseTarget } from "./move-targets.ts";
@@ -11,12 +11,13 @@ import type { ClusterView } from "./observations.ts";
 import { pendingRebalancing } from "./plan-rebalance.ts";
 import { pendingShifts } from "./plan-shift.ts";
 import { planReplacement } from "./replacement-steps.ts";
+import { liveRingOf, memberRingOf } from "./rings.ts";
 
 export function pendingOperations(view: ClusterView): readonly PendingOperation[] {
   const drains = [...view.state.nodes.values()]
     .filter(({ number, state }) => state === "draining" && isMentioned(view.state, number))
     .map((node) => ({ operation: "drain" as const, node: node.name, blockers: blockersToDrain(view, node) }));
-  const ring = createRing(view.liveNodes, view.options.ring);
+  const ring = liveRingOf(view);
   const heldUp = view.state
     .groups()
     .filter(({ replacing }) => replacing?.why === "balance")
@@ -31,10 +32,9 @@ export function pendingOperations(view: ClusterView): readonly PendingOperation[
 
 /** Returns what keeps replicas from leaving a node, whether or not it is draining yet. */
 export function blockersToDrain(view: ClusterView, node: NodeRecord): readonly Blocker[] {
-  const liveRing = createRing(view.liveNodes, view.options.ring);
+  const liveRing = liveRingOf(view);
   // A node that would be the target if it were up is named as the reason.
-  const members = [...view.state.nodes.values()].filter(({ retired }) => retired !== true);
-  const ring = createRing(members, view.options.ring);
+  const ring = memberRingOf(view);
   const blockers = view.state.groups().flatMap((record) => {
     const remove = replicaOn(record, node.number);
     if (remove === undefined) return [];

@@ -29,6 +29,8 @@ interface Situation {
   readonly draining?: readonly number[];
   readonly ofLeader?: Partial<GroupReport>;
   readonly transfers?: TransferAttempts;
+  /** How long ago the disk of node 4 was full. */
+  readonly fullAgoMs?: number;
 }
 
 function viewOf(situation: Situation): ClusterView {
@@ -58,7 +60,9 @@ function viewOf(situation: Situation): ClusterView {
   const times = { leadingSince: 0, lastBalanceAt: now, lastBusyAt: -Infinity };
   const memory = { missingSince: new Map(), lastTransferByGroup: new Map(), loads: { of: () => 0 } };
   const transfers = situation.transfers ?? new TransferAttempts();
-  const view = viewCluster(state, { ...times, ...memory, reports, transfers }, defaultAutoadminOptions, now);
+  const lastFullAtByNode = new Map([[4, now - (situation.fullAgoMs ?? Infinity)]]);
+  const observations = { ...times, ...memory, reports, transfers, lastFullAtByNode };
+  const view = viewCluster(state, observations, defaultAutoadminOptions, now);
   return { ...view, isStopping: (node) => node === situation.stopping };
 }
 
@@ -105,6 +109,9 @@ const cases: readonly (readonly [string, Situation, PlannedStep, readonly string
   ["a replica moves to a full disk", { reported: { 4: full } }, place(false), ["node-4 full-disk"]],
   ["a replica moves to a disk that it would fill", tooLarge, place(false), ["node-4 little-space"]],
   ["a lost replica is rebuilt on a disk that it may fill", { ...tooLarge, down: [3] }, place(true), []],
+  ["a repair may fill a disk again", { ...tooLarge, fullAgoMs: 3_599_000 }, place(true), ["node-4 little-space"]],
+  ["a repair may fill a disk that was full an hour ago", { ...tooLarge, fullAgoMs: 3_600_000 }, place(true), []],
+  ["a repair fits on a disk that was full", { fullAgoMs: 1000 }, place(true), []],
   ["a replica moves to a slow disk", { reported: { 4: slow } }, place(false), ["node-4 slow-disk"]],
   ["a replica moves to a node that may stop", { stopping: 4 }, place(false), ["node-4 stopping"]],
   ["a lost replica is rebuilt on a slow disk", { down: [3], reported: { 4: slow } }, place(true), []],

@@ -32,6 +32,8 @@ export interface FakeNode {
   sequence: number;
   alive: boolean;
   follower: MapFollower;
+  /** The space above its reserve without any replica; ample if absent. Each replica of a table takes 100 bytes. */
+  usableBytes?: number;
   readonly held: Map<number, { readonly replica: number; corrupted: boolean; initialised: boolean }>;
   readonly destroyed: Set<string>;
 }
@@ -395,8 +397,10 @@ export class FakeCluster {
     node.sequence++;
     const { number, incarnation, session, sequence } = node;
     if (number === 0) return;
+    const left = (node.usableBytes ?? Infinity) - 100 * node.held.size;
+    const space = left < Infinity && { spareBytes: Math.max(0, left), lacksSpace: left < 0 };
     for (const { plane } of this.planes.values()) {
-      plane.report({ node: number, incarnation, session: String(session), sequence, groups });
+      plane.report({ node: number, incarnation, session: String(session), sequence, groups, ...space });
     }
   }
 

@@ -41,6 +41,34 @@ test("the replicas of a dead node are replaced in the same zone, and the node re
   assert.equal(cluster.map.nodes.find((node) => node.name === "node-b2")?.state, "up");
 });
 
+/** Loses node-b1, which has the replicas of four partitions, after nodes with this much space have joined its zone. */
+function loseBesideSpares(...usableBytes: readonly number[]) {
+  const autoadmin = { ...quick, replicaImbalanceMin: 0 };
+  const cluster = new FakeCluster({ seed: 1, zones: { a: 1, b: 1, c: 1 }, partitionsPerTable: 4, autoadmin });
+  cluster.createTable("one");
+  const spares = usableBytes.map((bytes, position) =>
+    Object.assign(cluster.addNode(`node-b${position + 2}`, "b"), { usableBytes: bytes }),
+  );
+  cluster.kill("node-b1");
+  cluster.run(10_000);
+  const cancelled = () => spares.flatMap(({ destroyed }) => [...destroyed]).length;
+  return { cluster, spares, cancelled };
+}
+
+test("repairs fill their target only once, keep the replicas that fit, and go on when there is space", () => {
+  const { cluster, spares, cancelled } = loseBesideSpares(250);
+  assert.deepEqual([spares[0]!.held.size, cancelled()], [2, 1]);
+  spares[0]!.usableBytes = 400;
+  cluster.run(5000);
+  assertPlaced(cluster, "node-b1");
+});
+
+test("a repair prefers a target on which it fits", () => {
+  const { cluster, cancelled } = loseBesideSpares(50, 1000, 50);
+  assertPlaced(cluster, "node-b1");
+  assert.equal(cancelled(), 0);
+});
+
 test("concurrent replacements reach their limit and do not exceed it", () => {
   const cluster = new FakeCluster({
     seed: 1,

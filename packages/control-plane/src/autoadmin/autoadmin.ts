@@ -81,6 +81,7 @@ interface Memory extends Observations {
   joinedAtByNode?: ReadonlyMap<number, number>;
   readonly lastTransferByGroup: Map<number, number>;
   readonly transfers: TransferAttempts;
+  readonly lastFullAtByNode: Map<number, number>;
   readonly loads: LeaderLoads;
   readonly archiveClocks: ArchiveClockWatch;
   readonly settled: SettledPartitions;
@@ -125,6 +126,7 @@ export function createAutoadmin(deps: AutoadminDeps, options: AutoadminOptions):
       const isOld = before?.session === report.session && report.sequence <= before.sequence;
       if (isOld) return false;
       memory.reports.set(report.node, { report, receivedAt: deps.clock.now() });
+      if (report.lacksSpace === true) memory.lastFullAtByNode.set(report.node, deps.clock.now());
       memory.loads.note(report.groups, deps.clock.now());
       const hasChanged = before === undefined || hasRelevantChange(before.groups, report.groups);
       if (hasChanged) memory.settled.noteChangedReport();
@@ -231,6 +233,7 @@ function emptyMemory(now: number, { partitionUnits }: AutoadminOptions): Memory 
     missingSince: new Map(),
     lastTransferByGroup: new Map(),
     transfers: new TransferAttempts(),
+    lastFullAtByNode: new Map(),
     loads: new LeaderLoads(partitionUnits),
     archiveClocks: new ArchiveClockWatch(),
     groupViews: new GroupViews(),

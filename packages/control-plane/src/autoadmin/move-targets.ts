@@ -5,7 +5,7 @@ import type { NodeRecord, PartitionRecord } from "@azimuth/cluster/map/cluster-m
 import type { Ring } from "@azimuth/placement/ring.ts";
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import { replacementCandidates } from "../decide/placer.ts";
-import { checkStep, ofPartition } from "../safety/check-step.ts";
+import { checkStep, hasSpaceFor, ofPartition } from "../safety/check-step.ts";
 import { isBroken, type ClusterView } from "./observations.ts";
 
 export interface Move {
@@ -30,11 +30,15 @@ export function chooseTarget(
   const rules = { remove, replicas: view.options.replicas, rankOf: view.rankOf };
   const candidates = replacementCandidates(view.state, ring, record, rules).filter(accepts);
   const blockers: Blocker[] = [];
+  // A repair may use a node that it could fill, but only if it has no other.
+  let tight: NodeRecord | undefined;
   for (const target of candidates) {
     const found = checkPlacement(view, move, target.number);
-    if (found.length === 0) return { target, blockers: [] };
+    if (found.length === 0 && hasSpaceFor(view, target.number, [record])) return { target, blockers: [] };
+    if (found.length === 0) tight ??= target;
     blockers.push(...found);
   }
+  if (tight !== undefined) return { target: tight, blockers: [] };
   const forced = isForced(view, move) ? candidates.find(({ number }) => view.isLive(number)) : undefined;
   if (forced !== undefined) return { target: forced, blockers: [] };
   return { blockers: candidates.length > 0 ? blockers : [ofPartition(view, record.partition, "no-target", remove)] };

@@ -84,6 +84,8 @@ export interface Observations {
   readonly lastTransferByGroup: ReadonlyMap<number, number>;
   /** The transfers that have not succeeded. Without it, there are none. */
   readonly transfers?: TransferAttempts;
+  /** When each node last reported a full disk. Without it, none has. */
+  readonly lastFullAtByNode?: ReadonlyMap<number, number>;
   readonly lastBalanceAt: number;
   /** When the cluster was last found busy (colocate-leaders.ts). */
   readonly lastBusyAt: number;

@@ -12,7 +12,7 @@
 // A partition has one change at a time, and the cluster a bounded number. Nothing starts without a leader that could
 // execute it, nor without a target node to which the move is safe (move-targets.ts): during a zone outage the plan
 // waits. As a replica id or a node number, 0 means none.
-import { createRing, type Ring } from "@azimuth/placement/ring.ts";
+import type { Ring } from "@azimuth/placement/ring.ts";
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import { sameMembers } from "@azimuth/raft/membership/configuration.ts";
 import type { NodeRecord, PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
@@ -23,6 +23,7 @@ import { checkStep, hasSpaceFor } from "../safety/check-step.ts";
 import { chooseTarget, isDrained, isRepair } from "./move-targets.ts";
 import { planRebalance } from "./plan-rebalance.ts";
 import { change, isHeldUp, planReplacement, recordMembership, type NextStep } from "./replacement-steps.ts";
+import { liveRingOf } from "./rings.ts";
 import type { MoveCause } from "@azimuth/cluster/events/cluster-event.ts";
 
 /** The kinds of replacement that the limit on concurrent ones still allows. */
@@ -32,12 +33,14 @@ type Allowance = "all" | "repairs" | "none";
 interface Arrival {
   readonly record: PartitionRecord;
   readonly node: number;
+  /** Whether it waits for more than its copy, in which case no repair waits for it. */
+  readonly isHeldUp?: boolean;
 }
 
 export function planReplicas(view: ClusterView): readonly Action[] {
   const actions: Action[] = [];
   const records = view.state.groups();
-  const ring = createRing(view.liveNodes, view.options.ring);
+  const ring = liveRingOf(view);
   const stepByRecord = new Map<PartitionRecord, NextStep>();
   const arrivals: Arrival[] = [];
   let [inProgress, heldUp] = [0, 0];
@@ -48,7 +51,7 @@ export function planReplicas(view: ClusterView): readonly Action[] {
     // A group without a quorum may never finish its change, so it does not count against the limit.
     if (view.group(record.partition).leader === undefined) continue;
     inProgress++;
-    arrivals.push({ record, node: nodeOfReplica(record.replacing.add) });
+    arrivals.push({ record, node: nodeOfReplica(record.replacing.add), isHeldUp: isHeldUp(step) });
     if (isHeldUp(step) && !isRepair(view, { record, remove: record.replacing.remove })) heldUp++;
   }
   const { replacementsMax } = view.options;
@@ -58,7 +61,8 @@ export function planReplicas(view: ClusterView): readonly Action[] {
     if (action === undefined) continue;
     if (action.kind === "command" && action.command.operation === "StartReplacement") {
       const { node, remove } = action.command;
-      if (!isRepair(view, { record, remove }) && !fitsBeside(view, { record, node }, arrivals)) continue;
+      const rivals = isRepair(view, { record, remove }) ? arrivals.filter((other) => !other.isHeldUp) : arrivals;
+      if (!fitsBeside(view, { record, node }, rivals)) continue;
       inProgress++;
       arrivals.push({ record, node });
     }

@@ -50,6 +50,8 @@ export interface Transfer {
 
 /** The effects with which a quorum still finishes an election. */
 const harmlessToElections: readonly Effect[] = ["full", "relayed", "mild"];
+/** How long after its disk was full a node takes only those repairs that are certain to fit. */
+const fullDiskMemoryMs = 3_600_000;
 
 /** Returns the blockers to a step; none if it is safe. */
 export function checkStep(view: ClusterView, step: PlannedStep): readonly Blocker[] {
@@ -122,11 +124,15 @@ function checkPlacement(view: ClusterView, { record, node, remove, isRepair }: P
   const defects = defectsOfNode({ view }, node).filter(({ effect }) => effect !== "mild");
   if (view.state.nodes.get(node)?.state === "draining") defects.push({ effect: "unusable", cause: "draining", node });
   const unfit = defects.filter(({ effect }) => !isRepair || effect !== "slow");
-  if (unfit.length > 0 || isRepair) return blockersOf(view, record.partition, "replica", unfit);
+  if (unfit.length > 0) return blockersOf(view, record.partition, "replica", unfit);
+  // A repair may fit once it is compressed, so it is tried unless the disk was full recently.
+  const lastFullAt = view.observations.lastFullAtByNode?.get(node) ?? -Infinity;
+  if (isRepair && view.now - lastFullAt >= fullDiskMemoryMs) return [];
   // A copy that fills the disk would be cancelled, and begun again. One that has begun already uses some of the space.
   if (replicaOn(record, node) === undefined && !hasSpaceFor(view, node, [record])) {
     return blockersOf(view, record.partition, "replica", [{ effect: "full", cause: "little-space", node }]);
   }
+  if (isRepair) return [];
   // A copy that could not become a voter would only be a burden.
   const add = replicaIdOf(0, node);
   const blockers = checkVoterChange({ view, future: add }, { record, add, remove });

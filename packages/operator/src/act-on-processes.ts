@@ -23,6 +23,8 @@ export interface ActionOptions extends RegionalMembers {
   readonly target: unknown;
   /** The other side of a cut or heal: a node, a router, a zone or a region. The default is all other processes. */
   readonly from?: unknown;
+  /** The processes of the target that are affected. The default is all. */
+  readonly only?: readonly string[] | undefined;
   /** Whether the restart of a router keeps its client ports open, where its agent can. */
   readonly keepsPorts?: boolean;
   /** The request timeout. It must exceed the agent's timeout for a graceful shutdown. */
@@ -43,11 +45,11 @@ export async function actOnProcesses(fetchJson: FetchJson, options: ActionOption
   if (typeof sides === "string") return failure(404, sides);
   // The agent's `from` lists the other side; `place` is the name that the user gave for that side.
   const place = action === "cut" && from !== undefined ? { place: from } : {};
-  const only = sides !== undefined && isRegionName(target) ? { processes: sides.processes } : {};
+  const only = sides !== undefined && isRegionName(target) ? sides.processes : options.only;
   const body = {
     target,
     ...place,
-    ...only,
+    ...(only && { processes: only }),
     ...(sides && { from: sides.peers }),
     ...(options.keepsPorts === true && { keepsPorts: true }),
   };

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { HttpReply } from "@azimuth/operator/http.ts";
 import { stringAt } from "@azimuth/operator/json-fields.ts";
-import { performStop, type StopRequest } from "@azimuth/operator/stops/perform-stop.ts";
+import { performStop, type StopRequest, type StoppableCluster } from "@azimuth/operator/stops/perform-stop.ts";
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import { ProbedCluster } from "./probed-cluster.ts";
 
@@ -140,6 +140,46 @@ test("without the control plane only a forced stop, and the restart of a node th
       cluster.names.map((name) => world.isUp(name)),
       [false, true, false],
     );
+  });
+});
+
+test("the restart of a zone does not stop the nodes again that it has started for a quorum", async () => {
+  const cluster = new ProbedCluster("partly down", { nodesPerZone: 2 });
+  const { world } = cluster;
+  await cluster.run(async () => {
+    await cluster.startUnderLoad();
+    await cluster.act("node-5", "drain");
+    await world.sleep(10_000);
+    for (const name of ["node-2", "node-3", "node-6"]) world.crashNode(name);
+    await world.sleep(5000);
+    const spare = world.nodes.get("node-5")!.life;
+    const first = await operate(cluster, "restart az-2");
+    assert.partialDeepStrictEqual(first, { status: 409, body: { started: ["node-2"] } });
+    const started = world.nodes.get("node-2")!.life;
+    assert.equal((await operate(cluster, "restart az-2", { started: ["node-2"], waitMs: 15_000 })).status, 200);
+    assert.ok(world.nodes.get("node-2")!.life === started, "node-2 was restarted");
+    assert.ok(world.nodes.get("node-5")!.life !== spare, "node-5 was not restarted");
+  });
+});
+
+test("a stop that is given up, or whose action fails, leaves no permission behind", async () => {
+  const cluster = new ProbedCluster("given up", { nodesPerZone: 2 });
+  const real = cluster.stoppable();
+  const request = { action: "stop", target: "node-1", beside: ["node-4"], holder: "one" } as const;
+  const stopWith = (parts: Partial<StoppableCluster>) => performStop({ ...real, ...parts }, request);
+  const isFree = async () => (await operate(cluster, "stop az-2", { dryRun: true })).status === 200;
+  await cluster.run(async () => {
+    await cluster.startUnderLoad();
+    await cluster.world.sleep(2000);
+    const lost = { mayStop: false, reason: "The response was lost." } as const;
+    assert.equal((await stopWith({ ask: (command) => real.ask(command).then(() => lost) })).status, 409);
+    assert.equal(await isFree(), false);
+    await performStop(real, { ...request, withdraws: true });
+    assert.deepEqual([await isFree(), cluster.world.isUp("node-1")], [true, true]);
+    await stopWith({ act: async () => ({ status: 409, body: {} }) });
+    assert.ok(await isFree(), "after a rejected action");
+    await assert.rejects(stopWith({ act: () => Promise.reject(new Error("invalid")) }), /invalid/);
+    assert.ok(await isFree(), "after an error");
   });
 });
 

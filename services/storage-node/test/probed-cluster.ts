@@ -109,15 +109,17 @@ export class ProbedCluster {
         const asked = this.names.find((name) => world.isUp(name)) ?? "";
         return this.#call(asked, 5000, (node, done) => node.probes.askToStop(command, done));
       },
-      act: async (action, place) => {
+      act: async (action, place, { only } = {}) => {
         const actOn = async ({ name, kind, state }: TargetProcess): Promise<void> => {
           if (kind === "request-router") return world.crashRouter(name);
           if (action !== "start" && state === "serving") await this.stopGracefully(name);
           await world.sleep(restartMs);
           if (action !== "stop" && !world.isUp(name)) world.startNode(name);
         };
-        await Promise.all(processesOf(place).map(actOn));
-        return { status: 200, body: {} };
+        const chosen = processesOf(place).filter(({ name }) => only?.includes(name) ?? true);
+        await Promise.all(chosen.map(actOn));
+        const processes = chosen.map(({ name, state }) => ({ name, changed: state === "down" }));
+        return { status: 200, body: action === "start" ? { processes } : {} };
       },
       readinessProblem: (name) => this.readiness(name).then((found) => (found.ready ? undefined : found.reason)),
     };

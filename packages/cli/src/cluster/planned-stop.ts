@@ -3,7 +3,7 @@
 import { randomUUID } from "node:crypto";
 import { fieldOf, stringAt, textsAt } from "@azimuth/operator/json-fields.ts";
 import { endOfStop, type OperationProgress } from "@azimuth/operator/operations/operation.ts";
-import type { StopRequest } from "@azimuth/operator/stops/perform-stop.ts";
+import { withdrawalOf, type StopRequest } from "@azimuth/operator/stops/perform-stop.ts";
 import { CommandError } from "../command-error.ts";
 import type { CommandContext } from "../context.ts";
 import type { Where } from "../where.ts";
@@ -70,17 +70,24 @@ export async function stopWhenSafe(
   const what = `${action} ${[target, ...beside].join(", ")}`;
   const deadline = now() + (dryRun ? 0 : waitMs);
   await report?.({ state: "running" });
+  const started: string[] = [];
   for (let lastReason = ""; ;) {
-    const response = await cluster.plannedStop({ ...request, waitMs: Math.min(waitMs, attemptMs) });
+    const attempt = { ...request, waitMs: Math.min(waitMs, attemptMs), ...(started.length > 0 && { started }) };
+    const response = await cluster.plannedStop(attempt);
     if (fieldOf(response.body, "isUnsafe") !== true) {
       await report?.(endOfStop(response));
       if (dryRun && response.status !== 200) throw new CommandError(errorOf(response));
       return response;
     }
-    for (const name of textsAt(response.body, "started", "")) print(`${name} running\n`);
+    for (const name of textsAt(response.body, "started", "")) {
+      started.push(name);
+      print(`${name} running\n`);
+    }
     const reason = errorOf(response);
     const isLate = now() >= deadline;
     if (isLate || reason !== lastReason) await report?.({ state: isLate ? "refused" : "waiting", reason });
+    // A permission that cannot be given back expires, so the refusal is the error to report.
+    if (isLate && !dryRun) await cluster.plannedStop(withdrawalOf(request)).catch(() => undefined);
     if (isLate) throw new CommandError(`It is not safe to ${what} now. ${reason} ${overrideAdvice}`);
     // Scripts read the result from standard output, and any election can cause a short wait.
     if (reason !== lastReason) warn(`Waiting to ${what}. ${reason}`);

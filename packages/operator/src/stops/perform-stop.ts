@@ -15,6 +15,10 @@ export interface StopRequest {
   readonly beside?: readonly string[] | undefined;
   /** A random identity of this operation, which is the same in all its attempts. */
   readonly holder: string;
+  /** The processes that earlier attempts of this restart have started, and that it does not restart again. */
+  readonly started?: readonly string[] | undefined;
+  /** Whether the request only gives back the holder's permission (`withdrawalOf`). */
+  readonly withdraws?: boolean | undefined;
   /** The time after which a stopped target starts again. */
   readonly forMs?: number | undefined;
   /** Whether to act without permission. */
@@ -57,6 +61,12 @@ export interface ResolvedTarget {
   readonly processes: readonly TargetProcess[];
 }
 
+export interface ActOptions {
+  readonly forMs?: number | undefined;
+  /** The processes of the place that are affected. The default is all. */
+  readonly only?: readonly string[] | undefined;
+}
+
 export interface StoppableCluster {
   readonly clock: Pick<Clock, "now" | "after">;
   /** Returns the target's processes that serve clients; none for another or an unknown target. */
@@ -64,7 +74,7 @@ export interface StoppableCluster {
   /** Sends a command to the control plane of the named processes, as `StorageNode.askToStop` does. */
   ask(command: AskToStopCommand | ReleaseStopCommand): Promise<StopPermission>;
   /** Acts without any check, and returns when it is done. */
-  act(action: "stop" | "restart" | "start", place: string, forMs?: number): Promise<HttpReply>;
+  act(action: "stop" | "restart" | "start", place: string, options?: ActOptions): Promise<HttpReply>;
   /** Returns why a process is not ready, or undefined if it is. */
   readinessProblem(name: string): Promise<string | undefined>;
   /** Is called whenever the reason for waiting changes. */
@@ -79,15 +89,23 @@ const routerReadyMsMax = 10_000;
 export async function performStop(cluster: StoppableCluster, request: StopRequest): Promise<HttpReply> {
   const { clock } = cluster;
   const { action, force = false, dryRun = false, waitMs = 0 } = request;
+  if (request.withdraws === true) {
+    await release(cluster, request, [request.target, ...(request.beside ?? [])]);
+    return { status: 200, body: {} };
+  }
   const deadline = clock.now() + (dryRun ? 0 : waitMs);
   const started: string[] = [];
   for (let lastReason = "", hasStarted = false; ; await pause(clock)) {
     const { place, processes } = await cluster.resolve(request.target);
     const serving = processes.filter(isServing);
-    const permission = force ? granted : await askFor(cluster, request, needingPermission(action, serving));
+    // Stopping a process that has just been started could take away the quorum that it has restored.
+    const fresh = serving.filter(({ name }) => started.includes(name) || request.started?.includes(name) === true);
+    const due = serving.filter((one) => !fresh.includes(one));
+    const permission = force ? granted : await askFor(cluster, request, needingPermission(action, due));
     if (permission.mayStop) {
       if (dryRun) return { status: 200, body: { target: place, processes: [], problems: [], behind: [] } };
-      const reply = await execute(cluster, request, { place, processes: serving });
+      const only = fresh.length === 0 ? undefined : processes.filter((one) => !fresh.includes(one)).map(nameOf);
+      const reply = await execute(cluster, request, { place, processes: serving }, only);
       const wasDown = action === "stop" && processes.length > 0 && processes.every(({ state }) => state === "down");
       return wasDown
         ? { ...reply, body: { ...(reply.body as object), unchanged: `${place} was already down.` } }
@@ -106,6 +124,31 @@ export async function performStop(cluster: StoppableCluster, request: StopReques
     if (reason !== lastReason) cluster.onWait?.(reason);
     lastReason = reason;
   }
+}
+
+/** Performs a stop that is not repeated after a refusal. */
+export async function performStopOnce(cluster: StoppableCluster, request: StopRequest): Promise<HttpReply> {
+  const reply = await performStop(cluster, request);
+  if (reply.status === 409 && request.dryRun !== true) await performStop(cluster, withdrawalOf(request));
+  return reply;
+}
+
+/**
+ * Returns the request that ends a stop which is given up. Its holder may have a permission despite a refusal: from an
+ * earlier target, from another region, or in a lost response. A holder that asks again must not send it, because it
+ * could arrive late and end the next permission. It is a dry run, so that nobody records it as an action.
+ */
+export function withdrawalOf({ action, target, beside, holder }: StopRequest): StopRequest {
+  return { action, target, beside, holder, dryRun: true, withdraws: true };
+}
+
+/** Gives back the permission for the processes of these targets that still serve. */
+async function release(cluster: StoppableCluster, request: StopRequest, targets: readonly string[]): Promise<void> {
+  const resolved = await Promise.all(targets.map((target) => cluster.resolve(target)));
+  const serving = resolved.flatMap(({ processes }) => processes.filter(isServing));
+  const names = [...namesOf(serving, "storage-node"), ...namesOf(serving, "request-router")];
+  if (request.force === true || names.length === 0) return;
+  await cluster.ask({ operation: "ReleaseStop", holder: request.holder, names });
 }
 
 const granted: StopPermission = { mayStop: true };
@@ -132,10 +175,17 @@ async function askFor(
 
 async function execute(
   cluster: StoppableCluster,
-  { action, holder, forMs, force = false, catchUpMs = 0 }: StopRequest,
+  request: StopRequest,
   { place, processes }: ResolvedTarget,
+  only: readonly string[] | undefined,
 ): Promise<HttpReply> {
-  const reply = await cluster.act(action, place, forMs);
+  const { action, holder, beside = [], forMs, force = false, catchUpMs = 0 } = request;
+  // If the restart has started every process, a further start only reports them.
+  const acting = cluster.act(only?.length === 0 ? "start" : action, place, only?.length === 0 ? {} : { forMs, only });
+  const reply = await acting.catch(async (error: unknown) => {
+    await release(cluster, request, [place, ...beside]);
+    throw error;
+  });
   const routers = namesOf(processes, "request-router");
   const nodes = namesOf(processes, "storage-node");
   const behind =
@@ -151,6 +201,7 @@ async function execute(
     .filter(({ kind }) => kind === "request-router" || (isUntouched && kind === "storage-node"))
     .map(({ name }) => name);
   if (!force && names.length > 0) await cluster.ask({ operation: "ReleaseStop", holder, names });
+  if (isUntouched) await release(cluster, request, beside);
   return { ...reply, body: { ...(reply.body as object), behind: behind.flat() } satisfies StopReply };
 }
 
@@ -166,6 +217,10 @@ async function untilReady(cluster: StoppableCluster, name: string, withinMs: num
 
 function needingPermission(action: StopRequest["action"], serving: readonly TargetProcess[]): readonly TargetProcess[] {
   return serving.filter(({ keepsPorts }) => action !== "restart" || keepsPorts !== true);
+}
+
+function nameOf({ name }: TargetProcess): string {
+  return name;
 }
 
 function isServing({ state }: TargetProcess): boolean {

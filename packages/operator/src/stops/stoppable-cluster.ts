@@ -26,10 +26,10 @@ export function stoppableCluster(
     clock,
     resolve: (target) => resolve(deps, sources, target),
     ask: (command) => ask(deps, sources, command),
-    act: (action, target, forMs) =>
+    act: (action, target, { forMs, only } = {}) =>
       action === "stop" && forMs !== undefined
         ? sendFault(deps, sources, { kind: action, target, forMs })
-        : actOnProcesses(fetchJson, { ...sources, action, target, keepsPorts: true }),
+        : actOnProcesses(fetchJson, { ...sources, action, target, only, keepsPorts: true }),
     async readinessProblem(name) {
       const member = [...allNodesOf(sources), ...sources.routers].find((each) => each.name === name);
       if (member === undefined) return "It no longer belongs to the cluster.";

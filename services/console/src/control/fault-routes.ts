@@ -4,7 +4,7 @@
 import { parseFault } from "@azimuth/faults/parse-fault.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
-import { actOnProcesses } from "@azimuth/operator/act-on-processes.ts";
+import { actOnProcesses, type ActionOptions } from "@azimuth/operator/act-on-processes.ts";
 import { processActions } from "@azimuth/operator/agent-commands.ts";
 import { claimLeaseMs, sendClaimToAgents, type Claim } from "@azimuth/operator/agents/claim.ts";
 import { canonicalPlace, processesIn } from "@azimuth/operator/regions/fault-targets.ts";
@@ -16,7 +16,8 @@ import {
   type FaultSources,
   type FaultsReply,
 } from "@azimuth/operator/send-fault.ts";
-import { performStop } from "@azimuth/operator/stops/perform-stop.ts";
+import { stringAt } from "@azimuth/operator/json-fields.ts";
+import { performStop, performStopOnce } from "@azimuth/operator/stops/perform-stop.ts";
 import { stoppableCluster } from "@azimuth/operator/stops/stoppable-cluster.ts";
 import { namesProgram } from "@azimuth/zonal-service/instances/placement.ts";
 import { awaitLeaders } from "./await-cluster.ts";
@@ -63,7 +64,7 @@ export function faultRoutes(deps: FaultRouteDeps, sources: FaultSources): Readon
     });
   };
   const act =
-    (action: string, { keepsPorts = false } = {}): Route =>
+    (action: string, options: Pick<ActionOptions, "keepsPorts" | "only"> = {}): Route =>
     async (body) => {
       if (action === "heal") checkHeal(body);
       const { target, from, id } = (body ?? {}) as Readonly<Record<string, unknown>>;
@@ -79,17 +80,18 @@ export function faultRoutes(deps: FaultRouteDeps, sources: FaultSources): Readon
       return observed(action === "restart" ? target : undefined, () =>
         action === "heal" && target === undefined
           ? endFaults(deps, sources, id)
-          : actOnProcesses(fetchJson, { ...sources, action, target, from, keepsPorts }),
+          : actOnProcesses(fetchJson, { ...sources, action, target, from, ...options }),
       );
     };
   const plannedStop: Route = (body) =>
-    performStop(
+    // Only a caller that names a holder can ask again, or withdraw.
+    (stringAt(body, "holder") === null ? performStopOnce : performStop)(
       {
         ...stoppableCluster(deps, sources),
-        act: (action, target, forMs) =>
+        act: (action, target, { forMs, only } = {}) =>
           action === "stop" && forMs !== undefined
             ? inject({ kind: action, target, forMs })
-            : act(action, { keepsPorts: true })({ target }),
+            : act(action, { keepsPorts: true, only })({ target }),
       },
       readStopRequest(body, deps.random),
     );

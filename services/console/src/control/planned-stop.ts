@@ -7,20 +7,33 @@ import type { StopRequest } from "@azimuth/operator/stops/perform-stop.ts";
 import { ControlError } from "./control-error.ts";
 import { readMembers, readOptionalText } from "./read-members.ts";
 
+const members = [
+  "action",
+  "target",
+  "beside",
+  "holder",
+  "started",
+  "withdraws",
+  "forMs",
+  "force",
+  "dryRun",
+  "waitMs",
+  "catchUpMs",
+] as const;
 const holderBytes = 8;
 /** The limit on each of a request's two waits. A caller that wants to wait longer repeats the request. */
 const waitMsMax = 600_000;
 
 /** Throws a ControlError for an invalid body. */
 export function readStopRequest(body: unknown, random: Pick<Random, "bytes">): StopRequest {
-  const members = ["action", "target", "beside", "holder", "forMs", "force", "dryRun", "waitMs", "catchUpMs"] as const;
   const given = readMembers(body, members);
-  const { action, target, beside = [] } = given;
+  const { action, target, beside = [], started = [] } = given;
   if ((action !== "stop" && action !== "restart") || !isTarget(target)) {
     throw new ControlError(400, 'The body must be like { "action": "stop" or "restart", "target": "node-2" }.');
   }
   if (!isNames(beside)) throw new ControlError(400, '"beside" must be a list of targets.');
-  const flag = (name: "force" | "dryRun"): boolean => {
+  if (!isNames(started)) throw new ControlError(400, '"started" must be a list of processes.');
+  const flag = (name: "force" | "dryRun" | "withdraws"): boolean => {
     const { [name]: value = false } = given;
     if (typeof value === "boolean") return value;
     throw new ControlError(400, `"${name}" must be true or false.`);
@@ -35,6 +48,8 @@ export function readStopRequest(body: unknown, random: Pick<Random, "bytes">): S
     target,
     beside,
     holder: readOptionalText("holder", given.holder) ?? toHex(random.bytes(holderBytes)),
+    started,
+    withdraws: flag("withdraws"),
     force: flag("force"),
     dryRun: flag("dryRun"),
     forMs: duration("forMs", Number.MAX_SAFE_INTEGER),

@@ -6,7 +6,7 @@ import type { Sources } from "@azimuth/operator/collect-status.ts";
 import type { HttpReply } from "@azimuth/operator/http.ts";
 import { stringAt, textsAt } from "@azimuth/operator/json-fields.ts";
 import { requestNodeAction, type NodeActionBody } from "@azimuth/operator/node-actions.ts";
-import { performStop } from "@azimuth/operator/stops/perform-stop.ts";
+import { performStopOnce } from "@azimuth/operator/stops/perform-stop.ts";
 import { stoppableCluster } from "@azimuth/operator/stops/stoppable-cluster.ts";
 import type { DrillManager, DrillManagerDeps, DrillText } from "../drill-manager.ts";
 import type { ServiceAccess } from "../service-access.ts";
@@ -43,7 +43,7 @@ export function changeNode(deps: IncidentDeps, cluster: IncidentCluster, change:
 export function restartWhenSafe(deps: IncidentDeps, cluster: IncidentCluster, target: string): Promise<HttpReply> {
   const holder = toHex(deps.random.bytes(holderBytes));
   const request = { action: "restart", target, holder, waitMs: permissionMs } as const;
-  return performStop(stoppableCluster(deps, forActions(cluster)), request);
+  return performStopOnce(stoppableCluster(deps, forActions(cluster)), request);
 }
 
 /** Returns null for a successful reply. */

@@ -2,7 +2,7 @@
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import type { HttpReply } from "@azimuth/operator/http.ts";
 import { fieldOf, listAt, numberAt, stringAt, textsAt } from "@azimuth/operator/json-fields.ts";
-import type { StopRequest } from "@azimuth/operator/stops/perform-stop.ts";
+import { withdrawalOf, type StopRequest } from "@azimuth/operator/stops/perform-stop.ts";
 import type { Answer, Interruption, OperatedCluster } from "./perform-operation.ts";
 
 /** The part that works on any cluster. Only a local one can start and end the process of a node. */
@@ -21,6 +21,8 @@ const attemptMs = 1_000;
 const catchUpMs = 5_000;
 
 export function operationAccess(api: OperationApi): OperationAccess {
+  /** The processes that the attempts of an unfinished restart have started. */
+  const startedByHolder = new Map<string, readonly string[]>();
   return {
     async listNodes() {
       const { status, body } = await api.listNodes();
@@ -41,7 +43,19 @@ export function operationAccess(api: OperationApi): OperationAccess {
       const removed = await removedNodes(api, status);
       return status.nodes && processesOf(status).filter(({ name }) => !removed.includes(name));
     },
-    interrupt: async (request) => answerToStop(await api.stop(stopRequestOf(request))),
+    async interrupt(request) {
+      const started = startedByHolder.get(request.holder);
+      startedByHolder.delete(request.holder);
+      const reply = await api.stop({ ...stopRequestOf(request), ...(started && { started }) });
+      const answer = answerToStop(reply);
+      const all = [...(started ?? []), ...textsAt(reply.body, "started", "")];
+      if (answer.kind === "not yet" && all.length > 0) startedByHolder.set(request.holder, all);
+      return answer;
+    },
+    async withdraw(request) {
+      startedByHolder.delete(request.holder);
+      await api.stop(withdrawalOf(request));
+    },
     findLag: async (target) => findLag(await api.status(), target),
   };
 }

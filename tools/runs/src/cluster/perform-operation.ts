@@ -18,6 +18,8 @@ export interface OperatedCluster {
   listProcesses(): Promise<readonly Process[] | undefined>;
   /** Makes one attempt to stop or restart a process or a zone. A stopped one starts again after `forMs`. */
   interrupt(request: Interruption): Promise<Answer>;
+  /** Gives back any permission of an interruption that is given up. */
+  withdraw?(request: Interruption): Promise<void>;
   /** Returns a sentence if a process, or one of a zone, is not yet running and up to date. */
   findLag(target: string): Promise<string | undefined>;
 }
@@ -258,11 +260,18 @@ class OperationRun {
   async #interrupt(action: Interruption["action"], target: string, { mayOmit = false } = {}): Promise<void> {
     const { cluster, wait, onProcess } = this.#deps;
     const { forMs, force = false, id: holder } = this.#order;
+    const request = { action, target, forMs, force, holder };
+    let isWaiting = false;
     await this.#untilDone(async () => {
-      const answer = await cluster.interrupt({ action, target, forMs, force, holder });
+      const answer = await cluster.interrupt(request);
+      isWaiting = answer.kind === "not yet";
       if (answer.kind !== "not yet" || !mayOmit) return answer;
       this.omitted.push(target);
       return { kind: "done" };
+    }).catch(async (error: unknown) => {
+      // A permission that cannot be given back expires.
+      if (isWaiting) await cluster.withdraw?.(request).catch(() => undefined);
+      throw error;
     });
     if (this.omitted.includes(target)) return;
     if (forMs !== undefined) await wait(forMs);

@@ -15,7 +15,7 @@ export function stoppableWorld(world: World, interrupt: Interrupt): StoppableClu
     clock: { now: () => world.now(), after: (delayMs, callback) => world.wake(delayMs, callback) },
     resolve: (place) => Promise.resolve({ place, processes: processesIn(world, place) }),
     ask: (command) => askToStop(world, command),
-    async act(action, place, forMs) {
+    async act(action, place, { forMs } = {}) {
       // A simulated fault keeps its processes down until it ends.
       if (action !== "start") await interrupt(action, place, forMs);
       return { status: 200, body: {} };

@@ -11,7 +11,7 @@ import type { ClusterView } from "./observations.ts";
 import { pendingRebalancing } from "./plan-rebalance.ts";
 import { pendingShifts } from "./plan-shift.ts";
 import { planReplacement } from "./replacement-steps.ts";
-import { liveRingOf, memberRingOf } from "./rings.ts";
+import { liveRingOf, memberRingOf } from "../kept-rings.ts";
 
 export function pendingOperations(view: ClusterView): readonly PendingOperation[] {
   const drains = [...view.state.nodes.values()]

@@ -23,7 +23,7 @@ import { checkStep, hasSpaceFor } from "../safety/check-step.ts";
 import { chooseTarget, isDrained, isRepair } from "./move-targets.ts";
 import { planRebalance } from "./plan-rebalance.ts";
 import { change, isHeldUp, planReplacement, recordMembership, type NextStep } from "./replacement-steps.ts";
-import { liveRingOf } from "./rings.ts";
+import { liveRingOf } from "../kept-rings.ts";
 import type { MoveCause } from "@azimuth/cluster/events/cluster-event.ts";
 
 /** The kinds of replacement that the limit on concurrent ones still allows. */

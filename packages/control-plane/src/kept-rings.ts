@@ -2,8 +2,8 @@
 // points of all its nodes, which takes longer than the rest of a plan.
 import type { NodeRecord } from "@azimuth/cluster/map/cluster-map.ts";
 import { createRing, type Ring, type RingShape } from "@azimuth/placement/ring.ts";
-import type { ControlState } from "../state/control-state.ts";
-import type { ClusterView } from "./observations.ts";
+import type { ControlState } from "./state/control-state.ts";
+import type { ClusterView } from "./autoadmin/observations.ts";
 
 interface KeptRing {
   readonly nodes: readonly NodeRecord[];

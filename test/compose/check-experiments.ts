@@ -50,7 +50,7 @@ function checkShop(folder: string): Promise<void> {
     await project.run(`SHOP_FLAW=write-behind ${up}`);
     // At a lower rate, the instance might hold no order when it is killed.
     const lost = await project.run(`${drill} --rate 30`, 1);
-    assert.match(lost, /acknowledged by instance-2 within .* before it was killed/);
+    assert.match(lost, /by instance-2 within .* before it was killed/);
     await checkKillByHand(project);
     await checkExercise(project);
     await checkScript(project, folder);

@@ -9,6 +9,7 @@ import { setTimeout as wait } from "node:timers/promises";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import { parse, stringify } from "yaml";
 import { createClient, createTable } from "../cluster/load.ts";
+import { untilReplicated } from "../until-replicated.ts";
 import { eventually, until } from "../wait.ts";
 import { KeyClient, type Calls } from "./key-client.ts";
 import { withProject, type Project } from "./project.ts";
@@ -81,7 +82,7 @@ async function besideSlowDisk(): Promise<void> {
     await azimuth("heal");
     await Promise.all(drains);
     await azimuth("drain --undo node-3");
-    await untilHealed();
+    await untilReplicated(status);
   });
 }
 
@@ -98,7 +99,7 @@ async function ontoFullDisk(): Promise<void> {
     await azimuth("heal");
     await drain;
     await azimuth("drain --undo node-4");
-    await untilHealed();
+    await untilReplicated(status);
   });
 }
 
@@ -111,7 +112,7 @@ async function shift(): Promise<void> {
       (await status()).partitions.every(({ leader }) => leader !== null && !["node-2", "node-5"].includes(leader)),
     );
     await azimuth("heal");
-    await untilHealed();
+    await untilReplicated(status);
   });
 }
 
@@ -149,7 +150,7 @@ async function replaceAllNodes(): Promise<void> {
     }
     save();
     await project.run("docker compose up -d --no-build --no-deps --wait console");
-    await untilHealed();
+    await untilReplicated(status);
   });
   await phase(
     "a rolling restart without any of the first nodes",
@@ -162,15 +163,4 @@ async function phase(name: string, work: () => Promise<void>): Promise<void> {
   await work();
   await wait(3000);
   client.beginPhase();
-}
-
-function untilHealed(): Promise<unknown> {
-  return eventually(async () => {
-    const { partitions } = await status();
-    assert.ok(partitions.length > 0);
-    assert.deepEqual(
-      partitions.filter(({ leader, replicas, impaired }) => leader === null || replicas.length !== 3 || impaired),
-      [],
-    );
-  });
 }

@@ -38,7 +38,10 @@ test("--help-all leads to every command", async () => {
 });
 
 test("a fault's summary is in the imperative", async () => {
-  assert.match(await outputOf("fault --help"), /^ {2}wipe +Kill the node, and delete its data$/m);
+  const help = (await outputOf("fault --help")).replaceAll(/\s+/g, " ");
+  assert.match(help, / wipe Kill the node, and delete its data /);
+  assert.match(help, /, or damage its responses /);
+  assert.match(help, /, or process batches /);
 });
 
 test("each command has its own help, with examples", async () => {

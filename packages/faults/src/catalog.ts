@@ -233,7 +233,7 @@ export const faultCatalog = {
     title: "Zonal shift",
     category: "Network",
     description:
-      "Shifts traffic away from the target's routers, and leaders and reads away from its nodes. While a service " +
+      "Shifts traffic away from the target's routers, and moves leaders and reads off its nodes. While a service " +
       "runs in the zones, it applies to the service's instances instead.",
     impact:
       "No request fails. The load balancer of Compose or of a simulation uses the other routers if one is healthy, " +
@@ -246,7 +246,7 @@ export const faultCatalog = {
     ...inNodesAndRouters,
     title: "Paused masking",
     category: "Network",
-    description: "Switches off the masking of gray failures, as the start option --no-mask-gray-failures does.",
+    description: "Turns off the masking of gray failures, as the start option --no-mask-gray-failures does.",
     impact: "A slow node or zone keeps its leaders and its traffic until it is shifted. Alerts still fire.",
     parameters: { target: optionalTarget },
     example: {},

@@ -147,7 +147,7 @@ export function faultExample({ name, example: { target, ...values } }: CatalogEn
 
 /** Turns the catalog's "Kills the process" into "Kill the process", like the summaries of other commands. */
 function imperative(text: string): string {
-  return text.replaceAll(/(^|, and )(\w+)s /g, "$1$2 ");
+  return text.replaceAll(/(^|, (?:and|or) )(\w+(?<!s))s /g, "$1$2 ");
 }
 
 function flagParameters({ parameters }: CatalogEntry): readonly (readonly [string, Parameter])[] {

@@ -14,7 +14,7 @@ import { canTellCallers } from "@azimuth/foundation/tls/real-caller.ts";
 import { type MutualTls, openMutualTls } from "@azimuth/foundation/tls/real-tls.ts";
 import type { PortTls } from "@azimuth/foundation/tls/tls-flags.ts";
 import type { AddressBook } from "@azimuth/rpc/address-book.ts";
-import type { FetchJson, FetchOptions, FetchResult } from "./http.ts";
+import { timeoutReason, type FetchJson, type FetchOptions, type FetchResult } from "./http.ts";
 
 /** The paths of the endpoint and the console, which require no client certificate. */
 const publicPaths = /^\/($|api\/)/;
@@ -104,7 +104,7 @@ function exchange(url: URL, options: FetchOptions & Connecting, resolve: (result
     // The server has closed a kept connection, perhaps to restart. Each retry uses up one such connection.
     const isStale = outgoing.reusedSocket && (code === "ECONNRESET" || code === "EPIPE");
     if (isStale && outgoing.method === "GET") return exchange(url, options, resolve);
-    const reason = isTimeout ? `no response within ${options.timeoutMs} ms` : (code ?? error.message);
+    const reason = isTimeout ? timeoutReason(options.timeoutMs) : (code ?? error.message);
     resolve({ kind: "unreachable", reason });
   };
   outgoing.once("error", fail);

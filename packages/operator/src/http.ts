@@ -27,6 +27,11 @@ export type FetchResult =
   | { readonly kind: "reply"; readonly status: number; readonly body: unknown }
   | { readonly kind: "unreachable"; readonly reason: string };
 
+/** Returns the reason of a request that has timed out. */
+export function timeoutReason(timeoutMs: number): string {
+  return `no response within ${timeoutMs} ms`;
+}
+
 export interface FetchOptions {
   /** Marks the URL as that of a console or an endpoint, which require no client certificate, whatever its path. */
   readonly isPublic?: boolean;

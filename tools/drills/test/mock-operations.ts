@@ -41,8 +41,10 @@ export function mockOperations({
     },
     async request(name, action) {
       if (action === "remove") return { kind: "refused", reason: `${name} is in use.` };
+      const node = nodes.find((each) => each.name === name);
+      if (node === undefined) return { kind: "refused", reason: `There is no node ${name}.` };
       requests.push(`${action} ${name}`);
-      nodes.find((node) => node.name === name)!.state = action === "drain" ? "draining" : "up";
+      node.state = action === "drain" ? "draining" : "up";
       return { kind: "done" };
     },
     findDrainWait: async () => blocker,

@@ -727,6 +727,14 @@ test("a drain that someone else undoes ends at once, and the drill does not clai
   assert.doesNotMatch(notes.join(), /into service/);
 });
 
+test("a drain ends when someone else removes its node", async () => {
+  const { more } = mockOperations({ blocker: "node-2 is down." });
+  const { clock, run } = cluster({ more });
+  clock.after(3_000, async () => (await more.operations.listNodes()).shift());
+  const { outcome, why } = await run(drillOf(operation("drain", "node-1")));
+  assert.equal(outcome, "passed", why);
+});
+
 test("a step may undo a drain that is still waiting", async () => {
   const { more, requests } = mockOperations({ blocker: "node-2 is down." });
   const drill = drillOf(operation("drain", "node-1"), { ...operation("undo", "node-1"), atMs: 4_000 });

@@ -23,7 +23,13 @@ import { logBytesMax, neglectedLogBytes } from "@azimuth/foundation/logging/real
 import { until } from "../../../test/wait.ts";
 import { agentReport, fetchJsonOf } from "../src/local-agent.ts";
 import { killLocalCluster, startLocalCluster, stopLocalCluster } from "../src/local-cluster.ts";
-import { credentialsFile, readCredentials, readLocalCluster, writeLocalCluster } from "../src/local-files.ts";
+import {
+  credentialsFile,
+  readCredentials,
+  readLocalCluster,
+  recordedPids,
+  writeLocalCluster,
+} from "../src/local-files.ts";
 
 const dummy = `
 import { createServer } from "node:http";
@@ -78,6 +84,12 @@ test("a cluster is started once, found again, broken, repaired and stopped", asy
   const unknown = azimuth(directory, "kill", "az-7");
   assert.equal(unknown.status, 1);
   assert.match(unknown.stderr, /no node or zone az-7; there are az-1, az-2, az-3, node-1/);
+
+  const agent = recordedPids(directory).find(({ name }) => name.includes("agent")).pid;
+  process.kill(agent, "SIGSTOP");
+  const { stderr } = azimuth(directory, "status");
+  process.kill(agent, "SIGCONT");
+  assert.match(stderr, /agent gave no response within/);
 
   assert.equal((await stopLocalCluster(directory))?.length, 5);
   assert.equal(await agentReport(fetchJsonOf(options.directory), first.cluster), undefined);

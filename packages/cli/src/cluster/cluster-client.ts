@@ -18,7 +18,7 @@ import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import { collectStatus, type Sources } from "@azimuth/operator/collect-status.ts";
 import { collectHeat } from "@azimuth/operator/heat/collect-heat.ts";
 import { heatMap, type HeatMap } from "@azimuth/operator/heat/heat-map.ts";
-import { loginHeaders, type FetchJson, type FetchResult } from "@azimuth/operator/http.ts";
+import { loginHeaders, timeoutReason, type FetchJson, type FetchResult } from "@azimuth/operator/http.ts";
 import { fieldOf, stringAt } from "@azimuth/operator/json-fields.ts";
 import type { LocateRequest } from "@azimuth/operator/locate/locate-key.ts";
 import { checkNodeAction, listCopies, requestNodeAction } from "@azimuth/operator/node-actions.ts";
@@ -137,6 +137,9 @@ function localClient(
   const nodeSources = { nodes, healthTimeoutMs: statusTimeoutMs, timeoutMs: actionTimeoutMs };
   const whenRunning = async <Result>(call: () => Promise<Result>): Promise<Result> => {
     const reply = await fetchJson(`http://${agents[0]}/processes`, { timeoutMs: queryTimeoutMs });
+    if (reply.kind === "unreachable" && reply.reason === timeoutReason(queryTimeoutMs)) {
+      throw new CommandError(`The local cluster's agent gave ${reply.reason}; it is paused, or the machine is busy.`);
+    }
     if (reply.kind === "unreachable" || stringAt(reply.body, "run") !== cluster.run) {
       throw new CommandError(`The local cluster is not running; \`${start}\` starts it.`);
     }

@@ -224,8 +224,10 @@ class OperationRun {
     // The first reads of the map may be older than the request.
     let hasBegun = false;
     await this.#until(async () => {
-      const node = (await cluster.listNodes())?.find((each) => each.name === name);
-      if (node !== undefined && isDrained(node)) return undefined;
+      const nodes = await cluster.listNodes();
+      const node = nodes?.find((each) => each.name === name);
+      // Somebody may remove the node as soon as it is empty.
+      if (node === undefined ? hasBegun && nodes !== undefined : isDrained(node)) return undefined;
       if (hasBegun && node?.state === "up" && (await this.#staysSo([name], ({ state }) => state === "up"))) {
         throw new EarlyEnd("abandoned", "It was undone.");
       }

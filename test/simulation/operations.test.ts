@@ -13,6 +13,8 @@ const seeds = [
   ...[11, 16, 18, 22],
   // These stop, restart or shift a node that the faults have already impaired, which must be permitted.
   ...[69, 84, 89, 130, 255, 492],
+  // A stop is asked for while a link that is cut one way is briefly not relayed.
+  300150,
 ].map(String);
 const completedMin = 18;
 

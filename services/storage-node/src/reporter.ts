@@ -48,6 +48,8 @@ export interface ReporterDeps {
   lacksSpace?(): boolean;
   spareBytes?(): number | undefined;
   relayedLinks?(): NonNullable<LinkReport["relayed"]>;
+  /** Returns the nodes that may have been heard only through a relay that is no longer used. */
+  unprovenLinks?(): readonly number[];
   isMasking?(): boolean;
   isShifted?(): boolean;
   /** Returns undefined while the replicas are being opened. */
@@ -154,6 +156,8 @@ function healthOf(deps: ReporterDeps): Partial<NodeReport> {
   const { host } = deps;
   const { isDiskSlow = false, slowPeers: slow = [] } = host.slowParts() ?? {};
   const relayed = deps.relayedLinks?.() ?? [];
+  const unproven = deps.unprovenLinks?.() ?? [];
+  const heard = host.heardNodes().filter((node) => !unproven.includes(node));
   const spareBytes = deps.spareBytes?.() ?? Infinity;
   return {
     ...host.health(),
@@ -161,6 +165,6 @@ function healthOf(deps: ReporterDeps): Partial<NodeReport> {
     ...(spareBytes < ampleBytes && { spareBytes }),
     ...(deps.isShifted?.() === true && { isShifted: true }),
     ...(isDiskSlow && { hasSlowDisk: true }),
-    links: { heard: host.heardNodes(), ...(slow.length > 0 && { slow }), ...(relayed.length > 0 && { relayed }) },
+    links: { heard, ...(slow.length > 0 && { slow }), ...(relayed.length > 0 && { relayed }) },
   };
 }

@@ -136,7 +136,7 @@ export interface NodeReport {
 
 /** A node's links to other nodes, which are given by their numbers. */
 export interface LinkReport {
-  /** The nodes from which a message has arrived within an election timeout. */
+  /** The nodes from which a message has arrived within an election timeout, by a path that is still in use. */
   readonly heard: readonly number[];
   /** Those to which a round trip takes half an election timeout or more. */
   readonly slow?: readonly number[];

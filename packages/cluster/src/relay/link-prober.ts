@@ -39,6 +39,8 @@ const busyBytesMin = 256 << 10;
 export class LinkProber {
   /** The node through which messages go now, if any. */
   relay: string | undefined;
+  /** Whether the path has changed, and no direct probe has been acknowledged since. */
+  isUnproven = false;
   readonly #deps: LinkProberDeps;
   readonly #roundByNumber = new Map<number, Round>();
   #timer: Timer | undefined;
@@ -73,6 +75,7 @@ export class LinkProber {
     if (this.#seemsDead()) this.#schedule(roundMs);
     if (relay === undefined) {
       round.hasDirectResponse = true;
+      this.isUnproven = false;
       this.#lastDirectRound = this.#round;
       this.#goodRounds++;
     } else if (!round.hasRelayedResponse) {
@@ -134,6 +137,7 @@ export class LinkProber {
   #use(relay: string | undefined): void {
     if (relay === this.relay) return;
     this.relay = relay;
+    this.isUnproven = true;
     this.#deps.relayChanged();
   }
 }

@@ -130,6 +130,16 @@ export class RelayingTransport implements Transport {
     return this.#isPaused() ? [] : Array.from(this.#relayByPeer, ([peer, via]) => ({ peer, via }));
   }
 
+  /**
+   * Returns the peers whose relay was given up before their direct link had responded. A new connection causes that,
+   * and one can open although the link is cut in one direction.
+   */
+  unprovenLinks(): readonly string[] {
+    return [...this.#proberByPeer]
+      .filter(([peer, { isUnproven }]) => isUnproven && this.#relayTo(peer) === undefined)
+      .map(([peer]) => peer);
+  }
+
   #relayTo(peer: string): string | undefined {
     return this.#relayByPeer.size === 0 || this.#isPaused() ? undefined : this.#relayByPeer.get(peer);
   }

@@ -203,6 +203,7 @@ function wireReporter(context: NodeContext, host: NodeReplicationHost, idleRepor
       (context.relays?.relayedLinks() ?? [])
         .map(({ peer, via }) => ({ peer: context.names.numberOf(peer), via: context.names.numberOf(via) }))
         .filter(({ peer }) => peer !== 0),
+    unprovenLinks: () => (context.relays?.unprovenLinks() ?? []).map((peer) => context.names.numberOf(peer)),
     replicas: () => context.opened()?.replicas,
     followTables: () => context.opened()?.housekeeping.followTables(),
     sendReadRate: (node, rate) => context.sendToNode(node, notice(readRateTopic, rate)),

@@ -77,6 +77,20 @@ test("a new connection ends a followed relay at once", () => {
   assert.deepEqual(changesWithin(0), ["b-a direct"]);
 });
 
+test("a link whose relay a new connection has ended is unproven until it responds", () => {
+  for (const isCut of [true, false]) {
+    const { a, link, connect, changesWithin } = startRelayed();
+    assert.deepEqual(a.unprovenLinks(), []);
+    link.isCut = isCut;
+    connect();
+    assert.deepEqual([a.relayedLinks(), a.unprovenLinks()], [[], ["b"]]);
+    changesWithin(300);
+    assert.deepEqual(a.unprovenLinks(), isCut ? ["b"] : []);
+    changesWithin(1000);
+    assert.deepEqual([a.relayedLinks().length, a.unprovenLinks()], [isCut ? 1 : 0, []]);
+  }
+});
+
 test("a closed transport reports nothing more", () => {
   const { a, b, changesWithin } = startRelayed();
   a.send("b", keepalive);

@@ -730,9 +730,9 @@ test("a drain that someone else undoes ends at once, and the drill does not clai
 test("a drain ends when someone else removes its node", async () => {
   const { more } = mockOperations({ blocker: "node-2 is down." });
   const { clock, run } = cluster({ more });
-  clock.after(3_000, async () => (await more.operations.listNodes()).shift());
+  clock.after(3_000, async () => ((await more.operations.listNodes()) as unknown[]).shift());
   const { outcome, why } = await run(drillOf(operation("drain", "node-1")));
-  assert.equal(outcome, "passed", why);
+  assert.deepEqual([outcome, why], ["passed", null]);
 });
 
 test("a step may undo a drain that is still waiting", async () => {

@@ -85,7 +85,7 @@ test("a cluster is started once, found again, broken, repaired and stopped", asy
   assert.equal(unknown.status, 1);
   assert.match(unknown.stderr, /no node or zone az-7; there are az-1, az-2, az-3, node-1/);
 
-  const agent = recordedPids(directory).find(({ name }) => name.includes("agent")).pid;
+  const agent = recordedPids(directory).find(({ name }) => name.includes("agent"))!.pid;
   process.kill(agent, "SIGSTOP");
   const { stderr } = azimuth(directory, "status");
   process.kill(agent, "SIGCONT");

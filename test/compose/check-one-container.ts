@@ -72,7 +72,8 @@ async function untilHealthy(id: string): Promise<void> {
     () => {
       const state = docker("inspect", "--format", "{{.State.Status}} {{.State.Health.Status}}", id);
       assert.match(state, /^running/);
-      return state === "running healthy";
+      // The port responds before the start has printed its result.
+      return state === "running healthy" && logsOf(id).includes("For other machines");
     },
     { pollMs: 200 },
   );

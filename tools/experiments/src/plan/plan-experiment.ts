@@ -42,7 +42,12 @@ function planPoint(drill: Drill, values: readonly string[]): Point {
     drill.steps.filter((step) => !step.needsInstances).flatMap((step) => inOneRegion(step) ?? []),
   );
   const startOf = ({ atMs, follows }: PlannedStart) => ({ atMs, ...(follows !== undefined && { follows }) });
-  const nodeSteps = steps.flatMap((step) => (step.fault.kind === "node" ? { ...step.fault, ...startOf(step) } : []));
+  // The JSON report shows these steps, with their ends and the default count.
+  const nodeSteps = steps.flatMap(({ fault, endMs, ...step }) =>
+    fault.kind === "node"
+      ? { ...fault, ...(fault.change === "add" && { count: fault.count ?? 1 }), ...startOf(step), endMs }
+      : [],
+  );
   const faults = steps
     .filter(({ fault }) => fault.kind !== "node")
     .map((step) => ({

@@ -8,7 +8,7 @@
 //   the 2 s before that request (maintenance.ts). Faults do begin at any step of a drain.
 // - A request fails only with its third attempt, so an outage below three deadlines of a router may go unnoticed.
 // - The runs differ from the first operation on, so the control run is one sample of what the faults do alone. If it
-//   fails a request too, that excuses the failures of the same partition within 5 s. A probe counts such seeds.
+//   fails a request too, or two of its attempts, that excuses the failures of the same partition within 5 s.
 import { probe } from "@azimuth/foundation/probe.ts";
 import { createSeededRandom, type Random } from "@azimuth/foundation/random.ts";
 import { checkCopies, waitForCopies } from "../checks/final-checks.ts";
@@ -79,9 +79,11 @@ export class OperationsRun {
       violated: (what) => findings.violated(`in the control run, ${what}`),
     });
     await control.runWithoutOperations(timeline);
-    const alone = control.load.failures;
+    const { failures: alone, lastAttempts } = control.load;
     if (alone.length > 0) probe(unsurvivedProbe);
-    const caused = failures.filter((failure) => !alone.some((other) => isSameOutage(failure, other)));
+    // Whether the last attempt of a request outlasts a long outage depends on its random back-off.
+    const excuses = [...alone, ...lastAttempts];
+    const caused = failures.filter((failure) => !excuses.some((other) => isSameOutage(failure, other)));
     if (caused.length === 0) return;
     findings.violated(
       `${caused.length} of ${this.#trial.load.calls} requests failed only with the operations, and ${alone.length} ` +
@@ -100,7 +102,7 @@ export class OperationsRun {
   }
 }
 
-function isSameOutage(one: FailedRequest, other: FailedRequest): boolean {
+function isSameOutage(one: FailedRequest, other: Omit<FailedRequest, "description">): boolean {
   return one.partition === other.partition && Math.abs(one.sentAt - other.sentAt) <= sameOutageMs;
 }
 

@@ -38,6 +38,8 @@ const pollMs = 100;
 
 export class SteadyLoad {
   readonly failures: FailedRequest[] = [];
+  /** The requests that needed their last attempt, whether or not it succeeded. */
+  readonly lastAttempts: Omit<FailedRequest, "description">[] = [];
   readonly balancer: LoadBalancer;
   calls = 0;
   readonly #world: World;
@@ -127,6 +129,7 @@ export class SteadyLoad {
     let result: FetchResult;
     do {
       if (errors.length > 0) await world.sleep(this.#random.next() * backoffMs * 2 ** (errors.length - 1));
+      if (errors.length === attemptsMax - 1) this.lastAttempts.push({ partition, sentAt });
       result = await this.balancer.fetchJson("", { ...request, timeoutMs: attemptTimeoutMs });
       if (result.kind === "reply" && result.status === 200) {
         this.#sentAtByOpenRequest.delete(number);

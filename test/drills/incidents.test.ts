@@ -1,6 +1,6 @@
 // Runs the applications of examples/incidents, which use the real SDK, through the drills of two real outages at a tenth
-// of their length. Each faulty application must fail for the right reason, and its corrected version must pass. The
-// four run at the same time, each on a cluster in memory.
+// of their length. Each faulty application must fail for the right reason, and its corrected version must pass. Each
+// has a cluster in memory. Three run at the same time, and the one with two regions alone, because it needs more CPU.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -54,22 +54,6 @@ describe("the drills of real outages", { concurrency: true }, () => {
     assert.match(output, /\d+ requests could not open a connection\./);
   });
 
-  test("with timeouts it passes, also on two regions, whose replication then pauses", async () => {
-    const { code, output, resilience, faults } = await rehearse(
-      "dns-failure-2025",
-      0.1,
-      "with-timeouts.mjs",
-      "--regions",
-      "us-east-1,us-west-2",
-    );
-    assert.equal(code, 0, output);
-    assert.ok(
-      faults.some(({ fault }) => fault.includes("to and from us-east-1 is paused")),
-      output,
-    );
-    assert.ok(resilience.timedOut !== null && resilience.refusedConnections > 0, output);
-  });
-
   test("an application that retries without a budget fails the 2015 drill, because it multiplies the load", async () => {
     const { code, output, failed } = await rehearse("metadata-storm-2015", 0.05, "unlimited-retries.mjs");
     assert.deepEqual(
@@ -88,4 +72,20 @@ describe("the drills of real outages", { concurrency: true }, () => {
       output,
     );
   });
+});
+
+test("with timeouts it passes, also on two regions, whose replication then pauses", async () => {
+  const { code, output, resilience, faults } = await rehearse(
+    "dns-failure-2025",
+    0.1,
+    "with-timeouts.mjs",
+    "--regions",
+    "us-east-1,us-west-2",
+  );
+  assert.equal(code, 0, output);
+  assert.ok(
+    faults.some(({ fault }) => fault.includes("to and from us-east-1 is paused")),
+    output,
+  );
+  assert.ok(resilience.timedOut !== null && resilience.refusedConnections > 0, output);
 });

@@ -17,7 +17,7 @@ process.stdout.write("the experiments work\n");
 
 function checkShop(folder: string): Promise<void> {
   const down = "docker compose --profile shop down --volumes --timeout 0";
-  // A slow machine cannot sustain the default rate. check-readme.ts uses the unchanged file.
+  // A slow machine cannot sustain the default rate.
   const file = join(folder, "docker-compose.yml");
   writeFileSync(file, readFileSync(file, "utf8").replace("    traffic:\n", "$&      rate: 12\n"));
   return withProject({ name: "azimuth-shop-check", folder, down }, async (project) => {

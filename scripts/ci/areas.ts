@@ -66,6 +66,7 @@ export const areas: Readonly<Record<AreaName, Area>> = {
       ),
       "test/sdks/porcupine/",
       "test/owner-fetch.ts",
+      "test/until-replicated.ts",
       "test/wait.ts",
     ],
     affects: [

@@ -204,5 +204,6 @@ test("with its key, wherever that lies now, the items and both backups are there
   assert.deepEqual(filesWith([credentials.secretAccessKey]), ["credentials"]);
   // The router has archived its last minute of metrics, which name the tables, as it stopped.
   const metrics = [...filesIn(join(directory, "archive"))].filter(([name]) => name.startsWith("metrics"));
+  assert.notEqual(metrics.length, 0);
   for (const [name, content] of metrics) assert.ok(isSealed(content), name);
 });

@@ -88,8 +88,10 @@ test("a cluster is started once, found again, broken, repaired and stopped", asy
   const agent = recordedPids(directory).find(({ name }) => name.includes("agent"))!.pid;
   process.kill(agent, "SIGSTOP");
   const { stderr } = azimuth(directory, "status");
+  const observed = azimuth(directory, "drill", "observe");
   process.kill(agent, "SIGCONT");
   assert.match(stderr, /agent gave no response within/);
+  assert.match(observed.stderr, /agent gave no response within/);
 
   assert.equal((await stopLocalCluster(directory))?.length, 5);
   assert.equal(await agentReport(fetchJsonOf(options.directory), first.cluster), undefined);

@@ -18,7 +18,7 @@ import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import { collectStatus, type Sources } from "@azimuth/operator/collect-status.ts";
 import { collectHeat } from "@azimuth/operator/heat/collect-heat.ts";
 import { heatMap, type HeatMap } from "@azimuth/operator/heat/heat-map.ts";
-import { loginHeaders, timeoutReason, type FetchJson, type FetchResult } from "@azimuth/operator/http.ts";
+import { loginHeaders, type FetchJson, type FetchResult } from "@azimuth/operator/http.ts";
 import { fieldOf, stringAt } from "@azimuth/operator/json-fields.ts";
 import type { LocateRequest } from "@azimuth/operator/locate/locate-key.ts";
 import { checkNodeAction, listCopies, requestNodeAction } from "@azimuth/operator/node-actions.ts";
@@ -36,6 +36,7 @@ import type { RequestLogQuery } from "@azimuth/tracing/trace-types.ts";
 import { isInstanceName } from "@azimuth/zonal-service/instances/placement.ts";
 import { heatRowsMax } from "../capacity/heat-text.ts";
 import { CommandError } from "../command-error.ts";
+import { isAgentRunning } from "./local-agent-state.ts";
 import { consoleLogin } from "./console-access.ts";
 import type { CommandContext } from "../context.ts";
 import { dataDirectory } from "../invocation.ts";
@@ -131,16 +132,12 @@ function localClient(
       `No local cluster was started here: run \`${start}\`, or use --console for a remote ` + "or temporary one.",
     );
   }
-  const { nodes, agents } = cluster;
+  const { nodes } = cluster;
   const sources: Sources = { ...cluster, timeoutMs: statusTimeoutMs };
   const actionSources = { ...sources, timeoutMs: actionTimeoutMs };
   const nodeSources = { nodes, healthTimeoutMs: statusTimeoutMs, timeoutMs: actionTimeoutMs };
   const whenRunning = async <Result>(call: () => Promise<Result>): Promise<Result> => {
-    const reply = await fetchJson(`http://${agents[0]}/processes`, { timeoutMs: queryTimeoutMs });
-    if (reply.kind === "unreachable" && reply.reason === timeoutReason(queryTimeoutMs)) {
-      throw new CommandError(`The local cluster's agent gave ${reply.reason}; it is paused, or the machine is busy.`);
-    }
-    if (reply.kind === "unreachable" || stringAt(reply.body, "run") !== cluster.run) {
+    if (!(await isAgentRunning(fetchJson, cluster, queryTimeoutMs))) {
       throw new CommandError(`The local cluster is not running; \`${start}\` starts it.`);
     }
     return call();

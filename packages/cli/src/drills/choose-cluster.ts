@@ -2,8 +2,8 @@
 import type { Drill } from "@azimuth/drills/spec/drill.ts";
 import { fetchJsonOf } from "@azimuth/local-cluster/local-agent.ts";
 import { readLocalCluster } from "@azimuth/local-cluster/local-files.ts";
-import { stringAt } from "@azimuth/operator/json-fields.ts";
 import type { ClusterOptions } from "@azimuth/operator/options.ts";
+import { isAgentRunning } from "../cluster/local-agent-state.ts";
 import { CommandError } from "../command-error.ts";
 import type { CommandContext } from "../context.ts";
 import { withRegionsFor } from "../launcher/drill-regions.ts";
@@ -28,9 +28,7 @@ const agentTimeoutMs = 6_000;
 /** Whether the local cluster of this data directory responds. */
 export async function isRunning(directory: string): Promise<boolean> {
   const cluster = readLocalCluster(directory);
-  if (cluster === undefined) return false;
-  const reply = await fetchJsonOf(directory)(`http://${cluster.agents[0]}/processes`, { timeoutMs: agentTimeoutMs });
-  return reply.kind !== "unreachable" && stringAt(reply.body, "run") === cluster.run;
+  return cluster !== undefined && isAgentRunning(fetchJsonOf(directory), cluster, agentTimeoutMs);
 }
 
 /** Keeps the data of a temporary cluster in memory, which saves CPU time and waits for disks. */

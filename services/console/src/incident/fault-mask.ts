@@ -5,7 +5,7 @@ import type { CurrentFault } from "@azimuth/faults/fault.ts";
 import { deserializeRecord, type SerializedRecord } from "@azimuth/faults/legacy-names.ts";
 import { powerLossExit, type AgentReport } from "@azimuth/operator/agent-commands.ts";
 import type { Sources } from "@azimuth/operator/collect-status.ts";
-import type { FetchJson } from "@azimuth/operator/http.ts";
+import { timeoutReason, type FetchJson } from "@azimuth/operator/http.ts";
 import { listAt, numberAt } from "@azimuth/operator/json-fields.ts";
 import type { RouterTrace } from "@azimuth/tracing/admin-api.ts";
 import type { RequestLog } from "@azimuth/tracing/trace-types.ts";
@@ -44,7 +44,7 @@ export class FaultMask {
     const isAt = (address: string): boolean => url.startsWith(`http://${address}/`);
     // The request would time out, and every poll of the page would wait for that.
     if (this.#frozenAddresses().some(isAt)) {
-      return { kind: "unreachable", reason: `no response within ${options.timeoutMs} ms` };
+      return { kind: "unreachable", reason: timeoutReason(options.timeoutMs) };
     }
     const result = await this.unmasked(url, options);
     if (this.#hiddenIds.size === 0 || result.kind !== "reply" || result.status !== 200) return result;

@@ -6,7 +6,14 @@ import type { AdminOptions } from "@azimuth/foundation/admin-server.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { settleWithin, whenRunning, type ProcessScope } from "@azimuth/foundation/scope/process-scope.ts";
-import { failure, type FetchJson, type FetchResult, type HttpReply, type HttpRequest } from "@azimuth/operator/http.ts";
+import {
+  failure,
+  timeoutReason,
+  type FetchJson,
+  type FetchResult,
+  type HttpReply,
+  type HttpRequest,
+} from "@azimuth/operator/http.ts";
 
 /** A service as its callers see it. */
 interface Callee {
@@ -58,7 +65,7 @@ export class DirectCalls {
         resolve(result);
       };
       const timer = this.#clock.after(timeoutMs, () =>
-        finish({ kind: "unreachable", reason: `no response within ${timeoutMs} ms` }),
+        finish({ kind: "unreachable", reason: timeoutReason(timeoutMs) }),
       );
       unsubscribe = callee.scope.onEnd(() => finish({ kind: "unreachable", reason: "ECONNRESET" }));
       void whenRunning(callee.scope)

@@ -16,7 +16,7 @@ export function stoppableWorld(world: World, interrupt: Interrupt): StoppableClu
     resolve: (place) => Promise.resolve({ place, processes: processesIn(world, place) }),
     ask: (command) => askToStop(world, command),
     async act(action, place, { forMs } = {}) {
-      // A simulated fault keeps its processes down until it ends.
+      // A simulated fault keeps its processes down until it ends. No restart starts any, so none needs `only`.
       if (action !== "start") await interrupt(action, place, forMs);
       return { status: 200, body: {} };
     },

@@ -119,6 +119,7 @@ export const areas: Readonly<Record<AreaName, Area>> = {
     sources: [...folders("tools", "drills", "runs", "zonal-service"), "packages/cli/src/drills/", "deploy/compose/"],
     tests: [
       "test/drills/",
+      "test/verdicts/",
       "test/upgrade/683bcd34/drills.",
       "test/compose/check-experiments.ts",
       "test/compose/project/",

@@ -33,6 +33,7 @@ const toleratesLoad: readonly string[] = [
   "python",
   "transfer",
   "upgrade",
+  "verdicts",
 ];
 /** The files of other folders that check no latency, run no drill, and wait for each state with a generous limit. */
 export const tolerantFiles: readonly string[] = [

@@ -1039,6 +1039,14 @@ components:
               name: { type: string }
               result: { enum: [passed, failed, untested] }
               actual: { type: string }
+              evidence:
+                description: The observations that could have failed the assertion. Every pass has them.
+                type: object
+                required: [count, unit]
+                properties:
+                  count: { type: integer, minimum: 1 }
+                  unit: { type: string, description: "A noun in the singular, such as `call`." }
+                  scope: { type: string, description: "The words that restrict it, such as `after the last fault`." }
         notes: { $ref: "#/components/schemas/Strings" }
     SearchResult:
       type: object

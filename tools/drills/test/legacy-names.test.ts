@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { failed } from "@azimuth/runs/measures/checked-assertion.ts";
 import type { Drill } from "../src/spec/drill.ts";
 import type { DrillVerdict } from "../src/judge/drill-verdict.ts";
 import { readDrillFile } from "../src/spec/file/drill-file.ts";
@@ -11,7 +12,6 @@ import { detectFindings } from "../src/rules/detectors/detect-findings.ts";
 import { checkGuarantees } from "../src/measure/guarantees/check-guarantees.ts";
 import { verdictJson } from "../src/report/legacy-names.ts";
 import { builtInDrillAliases } from "../src/spec/legacy-names.ts";
-import { resultOf } from "../src/evidence/assertion-result.ts";
 import { measureResilience } from "../src/measure/resilience/resilience.ts";
 import { computeCallStats } from "../src/measure/calls/call-stats.ts";
 import { callsOf } from "../src/evidence/traffic/calls.ts";
@@ -94,7 +94,7 @@ test("the JSON report has the old members, with their old values, beside the cur
     findings: found.filter(({ level }) => level === "error"),
     warnings: found.filter(({ level }) => level === "warning"),
     guarantees: checkGuarantees([traffic(requests)], 0),
-    assertions: [resultOf("no findings", false, "1 found")],
+    assertions: [failed("no findings", "1 found")],
     events: [{ at: start, event: { kind: "note", message: "An event." } }],
   };
   const json = JSON.parse(JSON.stringify(verdictJson(verdict)));

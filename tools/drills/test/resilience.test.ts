@@ -243,7 +243,15 @@ steps:
 
 test("a rate of attempts that fell during the faults is not called a peak", () => {
   const textAt = (peakRate: number) =>
-    amplificationText({ factor: 1.5, requests: 6, sdkRetries: 2, applicationRetries: 0, rateBefore: 30.1, peakRate });
+    amplificationText({
+      factor: 1.5,
+      requests: 6,
+      failed: 1,
+      sdkRetries: 2,
+      applicationRetries: 0,
+      rateBefore: 30.1,
+      peakRate,
+    });
   assert.match(textAt(2), /their rate fell from 30\/s to at most 2\/s$/);
   assert.match(textAt(90), /their rate rose from 30\/s to a peak of 90\/s$/);
 });

@@ -1,5 +1,6 @@
 // Builds the verdict of synthetic traffic (fixtures.ts), for tests of the reports.
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
+import { resultOf } from "@azimuth/runs/measures/checked-assertion.ts";
 import type { DrillVerdict } from "../src/judge/drill-verdict.ts";
 import { addExamples } from "../src/measure/findings/add-examples.ts";
 import { detectFindings } from "../src/rules/detectors/detect-findings.ts";
@@ -41,7 +42,7 @@ export function verdictOf(requests: readonly RequestRecord[]): DrillVerdict {
     events: [],
     notes: [],
     assertions: [
-      { name: "p99 latency is at most 1 s", result: "passed", actual: "65 ms" },
+      resultOf("p99 latency is at most 1 s", true, "65 ms", { count: 40, unit: "call" }),
       { name: "no findings", result: "failed", actual: `${findings.length} found` },
     ],
     drill: { name: "test", description: "", load: undefined, steadyMs: 0, recoveryMs: 0, steps: [], assertions: [] },

@@ -3,7 +3,8 @@
 import { exitText } from "@azimuth/harness/programs/program.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
 import type { Bound } from "@azimuth/runs/measures/bounds.ts";
-import { resultOf, untested, type AssertionResult } from "../evidence/assertion-result.ts";
+import { failed, oneRun, resultOf, untested } from "@azimuth/runs/measures/checked-assertion.ts";
+import type { AssertionResult } from "../evidence/assertion-result.ts";
 import type { DrillTimes } from "../evidence/drill-times.ts";
 import type { ApplicationResult } from "../evidence/history.ts";
 import type { LoggedFault } from "../evidence/logged-fault.ts";
@@ -20,7 +21,8 @@ import type { Tolerate } from "../measure/tolerances.ts";
 import type { AlarmAssertion, Assertion, UserAssertion } from "../spec/drill.ts";
 import { findingTypes, singleRegionTypes } from "../spec/ignore-rules.ts";
 import { quietMs } from "../spec/thresholds.ts";
-import { checkFailedShare, checkLatency } from "./call-limits.ts";
+import { checkFailedShare, checkLatency, measuredCalls } from "./call-limits.ts";
+import { countExposed } from "./exposure.ts";
 import { checkRegionAssertion } from "./regions/region-assertions.ts";
 
 export interface Evidence {
@@ -44,8 +46,8 @@ export interface Evidence {
   readonly results?: Readonly<Record<string, AssertionResult>>;
   /** The number of a service's requests with a finding, and with a warning. */
   readonly ofRoutes?: Readonly<Record<"findings" | "warnings", number>>;
-  /** Whether responses of programs that call each other were compared, which is evidence also without DynamoDB. */
-  readonly hasComparedResponses?: boolean;
+  /** The number of compared responses of programs that call each other, which are evidence also without DynamoDB. */
+  readonly comparedResponses?: number;
   readonly tolerate?: Tolerate;
   readonly regions?: RegionsSummary | undefined;
 }
@@ -75,7 +77,7 @@ export function checkAssertion(
     case "errors":
       return checkErrors(assertion.percentMax, evidence);
     case "latency":
-      return checkLatency(assertion, evidence.calls);
+      return checkLatency(assertion, evidence);
     case "outage":
       return checkOutage(assertion.msMax, evidence);
     case "recovery":
@@ -101,7 +103,7 @@ export function checkAssertion(
 
 function checkErrors(percentMax: number, evidence: Evidence): AssertionResult {
   const { stats, calls } = evidence;
-  const share = checkFailedShare(percentMax, stats);
+  const share = checkFailedShare(percentMax, evidence);
   const { name, result, actual } = share;
   if (result === "untested") return share;
   const down = evidence.regions?.traffic.find(({ calls: count, downMs }) => count > 0 && downMs > 0);
@@ -129,39 +131,41 @@ function checkErrors(percentMax: number, evidence: Evidence): AssertionResult {
     }
   }
   const basis = routers.length === 0 ? "" : ` of the recorded calls; some to ${routers.join(" and ")} are unknown`;
-  return { name, result, actual: `${actual}${basis}` };
+  return { ...share, actual: `${actual}${basis}` };
 }
 
-function checkOutage(msMax: number, { stats, calls, times, unrecorded }: Evidence): AssertionResult {
+function checkOutage(msMax: number, evidence: Evidence): AssertionResult {
+  const { stats, calls, times, unrecorded } = evidence;
   const name = `no table is unavailable for more than ${durationText(msMax)}`;
   const {
     trafficLosses: [loss],
     outages: [longest],
     doubtfulOutage,
   } = stats;
-  if (loss !== undefined) return resultOf(name, false, lossText(loss, times));
+  if (loss !== undefined) return failed(name, lossText(loss, times));
   if (calls.every(({ tables }) => tables.length === 0)) return untested(name, "no call named a table");
   const ms = longest?.ms ?? 0;
-  if (ms > msMax) return resultOf(name, false, longest?.operations ? outageText(longest) : durationText(ms));
+  if (ms > msMax) return failed(name, longest?.operations ? outageText(longest) : durationText(ms));
   const { hasHiddenLoss = false, silenceMs = 0 } = unrecorded ?? {};
   if (hasHiddenLoss) return untested(name, hiddenLoss);
   if (silenceMs > msMax) {
     return untested(name, `no successful call was recorded for ${durationText(silenceMs)} while a router was gone`);
   }
+  const ofTables = measuredCalls(evidence).filter(({ tables }) => tables.length > 0);
   return doubtfulOutage !== undefined && doubtfulOutage.ms > msMax
     ? untested(name, `the calls were too few to tell whether ${outageText(doubtfulOutage)}`)
-    : resultOf(name, true, durationText(ms));
+    : resultOf(name, true, durationText(ms), countExposed(ofTables, "call", evidence));
 }
 
 /** Checks how the application exited. With `mayExit` it is a job that may finish during the drill. */
 export function checkExit(application: ApplicationResult, mayExit: boolean, times: DrillTimes): AssertionResult {
   const { exitedAt, code } = application;
   const name = mayExit ? "the application does not fail" : "the application runs until the drill ends";
-  if (exitedAt === null || exitedAt > times.ended) return resultOf(name, true, "it was still running");
+  if (exitedAt === null || exitedAt > times.ended) return resultOf(name, true, "it was still running", oneRun);
   const found = `it ${exitText(application)}, ${relativeTimeText(exitedAt, times)}`;
-  if (code !== 0 || mayExit) return resultOf(name, code === 0, found);
+  if (code !== 0 || mayExit) return resultOf(name, code === 0, found, oneRun);
   const hint = "; if it is a job that finishes, add --may-exit";
-  return exitedAt < times.faultsBegan ? untested(name, found) : resultOf(name, false, `${found}${hint}`);
+  return exitedAt < times.faultsBegan ? untested(name, found) : failed(name, `${found}${hint}`);
 }
 
 /** Describes a loss of traffic, with the time of the last call. */
@@ -194,18 +198,19 @@ function checkRecovery(msMax: number, evidence: Evidence): AssertionResult {
     after,
   } = stats;
   if (!hasFaults) return untested(name, "there was no fault to recover from");
-  if (loss !== undefined) return resultOf(name, false, lossText(loss, times));
+  if (loss !== undefined) return failed(name, lossText(loss, times));
   if (unrecorded?.hasHiddenLoss === true) return untested(name, hiddenLoss);
   if (recoveryMs !== null && recoveryMs <= msMax && stats.doubtfulLoss !== undefined) {
     return untested(name, `${lossText(stats.doubtfulLoss, times)}, which may be chance; raise "steady" and "recovery"`);
   }
-  if (recoveryMs !== null) return resultOf(name, recoveryMs <= msMax, durationText(recoveryMs));
+  const examined = { count: after.calls, unit: "call", scope: "after the last fault" };
+  if (recoveryMs !== null) return resultOf(name, recoveryMs <= msMax, durationText(recoveryMs), examined);
   if (last !== undefined && times.ended - last.ended < msMax + quietMs) {
     return untested(name, `"${last.fault}" ${last.outside?.hasEnded ? "ended too late to tell" : "has not ended"}`);
   }
   return after.calls === 0
     ? untested(name, "no call came after the last fault")
-    : resultOf(name, false, "not recovered when the drill ended");
+    : failed(name, "not recovered when the drill ended");
 }
 
 /** Adds the cause to a failed recovery, if that is the application's backlog. */
@@ -227,13 +232,17 @@ function checkFindings(kind: "findings" | "warnings", max: number, evidence: Evi
   }
   if (length <= max && evidence.missingAnalysis !== undefined) return untested(name, evidence.missingAnalysis);
   if (analysed === 0 && length <= max) {
-    return evidence.hasComparedResponses
-      ? resultOf(name, true, `${length || "none"} in the responses; no item was used`)
+    const { comparedResponses: count = 0 } = evidence;
+    return count > 0
+      ? resultOf(name, true, `${length || "none"} in the responses; no item was used`, { count, unit: "response" })
       : untested(name, "no request could be analysed");
   }
   if (length <= max && regions?.missingEvidence) return untested(name, regions.missingEvidence);
   const types = regions?.tables.length ? findingTypes : singleRegionTypes;
   const gone = evidence.unrecorded?.routers.length ? ", which exclude the time in which a router was gone" : "";
   const checked = `none in ${analysed} requests${gone}; checked: ${types.join(", ")}`;
-  return resultOf(name, length <= max, length === 0 ? checked : `${length} found`);
+  return resultOf(name, length <= max, length === 0 ? checked : `${length} found`, {
+    count: analysed,
+    unit: "request",
+  });
 }

@@ -1,28 +1,49 @@
 // Checks the assertions `errors` and `latency`.
 import { durationText } from "@azimuth/harness/duration.ts";
+import { untested } from "@azimuth/runs/measures/checked-assertion.ts";
 import { percentileOf } from "@azimuth/runs/measures/percentile.ts";
-import { resultOf, untested, type AssertionResult } from "../evidence/assertion-result.ts";
+import type { AssertionResult } from "../evidence/assertion-result.ts";
 import type { Call } from "../evidence/traffic/calls.ts";
 import type { CallStats } from "../measure/calls/call-stats.ts";
 import type { Assertion } from "../spec/drill.ts";
+import { countExposed, resultOfShare, type FaultPeriod } from "./exposure.ts";
+
+interface CallEvidence extends FaultPeriod {
+  readonly stats: CallStats;
+  readonly calls: readonly Call[];
+}
 
 const noCalls = "no DynamoDB call was made";
 
-export function checkFailedShare(percentMax: number, stats: Pick<CallStats, "calls" | "failed">): AssertionResult {
+export function checkFailedShare(percentMax: number, evidence: CallEvidence): AssertionResult {
   const name = `at most ${percentMax}% of calls fail after retries`;
+  const { stats } = evidence;
   if (stats.calls === 0) return untested(name, noCalls);
   const percent = (100 * stats.failed) / stats.calls;
-  return resultOf(name, percent <= percentMax, `${Number(percent.toFixed(2))}%`);
+  const exposed = countExposed(measuredCalls(evidence), "call", evidence);
+  const actual = `${Number(percent.toFixed(2))}%`;
+  return resultOfShare(name, percent <= percentMax, actual, { exposed, total: stats.calls, percentMax });
 }
 
 export function checkLatency(
   assertion: Extract<Assertion, { readonly kind: "latency" }>,
-  calls: readonly Pick<Call, "began" | "ended">[],
+  evidence: CallEvidence,
 ): AssertionResult {
+  const { calls } = evidence;
   const ms = percentileOf(
     calls.map(({ began, ended }) => ended - began),
     assertion.percentile,
   );
   const name = `p${assertion.percentile} latency is at most ${durationText(assertion.msMax)}`;
-  return ms === undefined ? untested(name, noCalls) : resultOf(name, ms <= assertion.msMax, durationText(ms));
+  if (ms === undefined) return untested(name, noCalls);
+  return resultOfShare(name, ms <= assertion.msMax, durationText(ms), {
+    exposed: countExposed(calls, "call", evidence),
+    total: calls.length,
+    percentMax: 100 - assertion.percentile,
+  });
+}
+
+/** Returns the calls that the statistics cover. */
+export function measuredCalls({ calls, times }: CallEvidence): readonly Call[] {
+  return calls.filter(({ began }) => began >= times.began && began <= times.ended);
 }

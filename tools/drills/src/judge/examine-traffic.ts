@@ -1,7 +1,8 @@
 // Examines the recorded traffic of a drill: it runs the detectors, checks the database guarantees and judges the
 // assertions about DynamoDB calls. It is a pure function.
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
-import { resultOf, untested } from "../evidence/assertion-result.ts";
+import { resultOf, untested } from "@azimuth/runs/measures/checked-assertion.ts";
+import type { AssertionResult } from "../evidence/assertion-result.ts";
 import type { History, ReadBackRecord } from "../evidence/history.ts";
 import { isOfApplication } from "../evidence/traffic/calls.ts";
 import { segmentsOf, tableReplacements, type Silence } from "../evidence/traffic/segments.ts";
@@ -131,13 +132,13 @@ export function examineTraffic(
   };
 }
 
-function routeEvidenceOf(users: UsersJudgment | undefined): Pick<Evidence, "ofRoutes" | "hasComparedResponses"> {
+function routeEvidenceOf(users: UsersJudgment | undefined): Pick<Evidence, "ofRoutes" | "comparedResponses"> {
   const countOf = (level: Finding["level"]): number =>
     totalOf(users?.summary.findings.filter((finding) => finding.level === level) ?? []);
+  const checks = users?.hasCallsBetweenPrograms ? users.summary.checks : [];
   return {
     ofRoutes: { findings: countOf("error"), warnings: countOf("warning") },
-    hasComparedResponses:
-      users?.hasCallsBetweenPrograms === true && users.summary.checks.some(({ checked }) => checked > 0),
+    comparedResponses: checks.reduce((sum, { checked }) => sum + checked, 0),
   };
 }
 
@@ -149,7 +150,8 @@ function judgeAssertions(
 ): Pick<Examination, "assertions" | "overload"> {
   const { drill, log, faults, audit, application, alarms = [], untestedActions = [], overloads, stalls } = history;
   const { times } = evidence;
-  const assertions = application === null ? [] : [checkExit(application, drill.mayExit === true, times)];
+  const assertions: AssertionResult[] =
+    application === null ? [] : [checkExit(application, drill.mayExit === true, times)];
   const machine = measureMachine({ overloads, stalls, times });
   const dropped: string[] = [];
   for (const assertion of drill.assertions) {
@@ -162,7 +164,11 @@ function judgeAssertions(
   assertions.push(...alarms, ...untestedActions);
   if (audit !== undefined) {
     const name = audit.name ?? `the invariants of the ${drill.load?.name} load hold`;
-    assertions.push(audit.isUntested ? untested(name, audit.message) : resultOf(name, audit.passed, audit.message));
+    const examined = audit.checkedKeys
+      ? { count: audit.checkedKeys, unit: "key" }
+      : { count: evidence.stats.calls - evidence.stats.failed, unit: "successful call" };
+    const { isUntested, passed, message } = audit;
+    assertions.push(isUntested ? untested(name, message) : resultOf(name, passed, message, examined));
   }
   return { assertions, overload: describeDroppedOfCalls(dropped, machine) };
 }

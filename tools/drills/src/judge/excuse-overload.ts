@@ -1,7 +1,8 @@
 // Keeps a service or an application from being blamed for an overloaded machine (measure/overload.ts). A check that the
 // overload explains is dropped and named, and the drill then has no verdict.
+import { untested } from "@azimuth/runs/measures/checked-assertion.ts";
 import type { UserRequest } from "@azimuth/zonal-service/evidence.ts";
-import { untested, type AssertionResult } from "../evidence/assertion-result.ts";
+import type { AssertionResult } from "../evidence/assertion-result.ts";
 import type { History } from "../evidence/history.ts";
 import type { Call } from "../evidence/traffic/calls.ts";
 import { computeCallStats } from "../measure/calls/call-stats.ts";

@@ -3,11 +3,11 @@
 import { serializeEffect } from "@azimuth/faults/legacy-names.ts";
 import { connectionErrors, type RequestRecord } from "@azimuth/operator/request-record.ts";
 import { tableInputOf, type Tables } from "@azimuth/runs/loads/load.ts";
-import { checkBound, type CheckedAssertion } from "@azimuth/runs/measures/bounds.ts";
+import { checkBound } from "@azimuth/runs/measures/bounds.ts";
+import { untested, type CheckedAssertion } from "@azimuth/runs/measures/checked-assertion.ts";
 import { measureRecord, type Measured } from "@azimuth/runs/measures/measure-record.ts";
 import type { ItemKey, RecordedAttempt, RecordedRequest } from "@azimuth/runs/record/recorded-request.ts";
 import type { Period, RunRecord } from "@azimuth/runs/record/run-record.ts";
-import { untested } from "../evidence/assertion-result.ts";
 import type { Call } from "../evidence/traffic/calls.ts";
 import { segmentsOf } from "../evidence/traffic/segments.ts";
 import { defineTables } from "../evidence/traffic/table-definitions.ts";

@@ -2,11 +2,12 @@
 // records cannot show. judge/build-verdict.ts joins it with the part about DynamoDB calls.
 import { durationText } from "@azimuth/harness/duration.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
+import { failed } from "@azimuth/runs/measures/checked-assertion.ts";
 import { isOwnError } from "@azimuth/zonal-service/evidence.ts";
 import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
 import { busyPercentMax } from "@azimuth/zonal-service/machine-load.ts";
 import { backendNamesOf } from "@azimuth/zonal-service/programs.ts";
-import { resultOf, type AssertionResult } from "../evidence/assertion-result.ts";
+import type { AssertionResult } from "../evidence/assertion-result.ts";
 import type { DrillTimes } from "../evidence/drill-times.ts";
 import type { LoggedFault } from "../evidence/logged-fault.ts";
 import type { ServiceRecord } from "../evidence/service-record.ts";
@@ -186,7 +187,7 @@ function checkReturn(
 ): readonly AssertionResult[] {
   const assertsRecovery = own.some(({ kind, route }) => kind === "userRecovery" && route === undefined);
   if (absence === undefined || assertsRecovery) return [];
-  return [{ ...resultOf("every instance returns", false, absence), kind: "userRecovery" }];
+  return [{ ...failed("every instance returns", absence), kind: "userRecovery" }];
 }
 
 function countAffectedRequests(

@@ -1,10 +1,11 @@
 // Checks the assertions about the users of a service. An assertion without evidence is untested, never passed.
 import { listText } from "@azimuth/foundation/text/words.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
+import { failed, resultOf, untested } from "@azimuth/runs/measures/checked-assertion.ts";
 import { percentileOf } from "@azimuth/runs/measures/percentile.ts";
 import type { InstancePeriod, UserRequest } from "@azimuth/zonal-service/evidence.ts";
 import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
-import { resultOf, untested, type AssertionResult } from "../evidence/assertion-result.ts";
+import type { AssertionResult } from "../evidence/assertion-result.ts";
 import type { DrillTimes } from "../evidence/drill-times.ts";
 import { durationOf } from "../measure/raised-latency.ts";
 import { summarizeVerification, type Verified } from "../measure/routes/verification.ts";
@@ -14,6 +15,7 @@ import { measureRecovery } from "../measure/users/user-recovery.ts";
 import type { UsersSummary } from "../measure/users/users-summary.ts";
 import type { Assertion, UserAssertion } from "../spec/drill.ts";
 import { quietMs, routeCountMin } from "../spec/thresholds.ts";
+import { countExposed, resultOfShare } from "./exposure.ts";
 
 export interface UserEvidence extends Pick<UsersSummary, "findings" | "checks" | "zones"> {
   /** The requests that count. */
@@ -61,19 +63,21 @@ export function checkRouteFindings(
     ({ level, type, route }) => level === "error" && !(type === "lost" && isAsserted(route)),
   );
   const allowed = Math.max(0, ...assertions.map((each) => (each.kind === "findings" ? each.max : 0)));
-  if (errors.length > 0) {
-    const totals = [...Map.groupBy(errors, ({ type }) => type)].map(([type, own]) => `${totalOf(own)} ${type}`);
-    return [resultOf(name, totalOf(errors) <= allowed, totals.join(", "))];
-  }
   const counts = (["responses", "items"] as const)
     .map((subject) => ({
       subject,
       count: checks.reduce((sum, each) => sum + (each.subject === subject ? each.checked : 0), 0),
     }))
-    .filter(({ count }) => count > 0)
-    .map(({ subject, count }) => `the ${subject} of ${count}`);
+    .filter(({ count }) => count > 0);
+  // A request can be compared in both ways, and one with a finding has been compared.
+  const examined = { count: Math.max(totalOf(errors), ...counts.map(({ count }) => count)), unit: "request" };
+  if (errors.length > 0) {
+    const totals = [...Map.groupBy(errors, ({ type }) => type)].map(([type, own]) => `${totalOf(own)} ${type}`);
+    return [resultOf(name, totalOf(errors) <= allowed, totals.join(", "), examined)];
+  }
+  const compared = counts.map(({ subject, count }) => `the ${subject} of ${count}`).join(" and ");
   const other = findings.some(({ level }) => level === "error") ? ", apart from the lost ones" : "";
-  return counts.length === 0 ? [] : [resultOf(name, true, `${counts.join(" and ")} were compared${other}`)];
+  return counts.length === 0 ? [] : [resultOf(name, true, `${compared} were compared${other}`, examined)];
 }
 
 export function totalOf(findings: UsersSummary["findings"]): number {
@@ -82,17 +86,16 @@ export function totalOf(findings: UsersSummary["findings"]): number {
 
 function check(assertion: UserAssertion, evidence: UserEvidence): AssertionResult {
   const { requests } = evidence;
+  const exposed = countExposed(requests, "request", evidence);
   switch (assertion.kind) {
     case "userErrors": {
       const name = `at most ${assertion.percentMax}% of users' requests fail`;
       if (requests.length === 0) return untested(name, "no request arrived");
-      const { length: failed } = requests.filter(({ failure }) => failure !== null);
-      const percent = (100 * failed) / requests.length;
-      return resultOf(
-        name,
-        percent <= assertion.percentMax,
-        `${Number(percent.toFixed(2))}% (${failed} of ${requests.length})`,
-      );
+      const { length } = requests.filter(({ failure }) => failure !== null);
+      const percent = (100 * length) / requests.length;
+      const [{ percentMax }, total] = [assertion, requests.length];
+      const actual = `${Number(percent.toFixed(2))}% (${length} of ${total})`;
+      return resultOfShare(name, percent <= percentMax, actual, { exposed, total, percentMax });
     }
     case "userTimeouts":
       return checkTimeouts(assertion.percentMax, evidence);
@@ -101,16 +104,20 @@ function check(assertion: UserAssertion, evidence: UserEvidence): AssertionResul
       const { length } = withoutHealthyInstance(requests, evidence);
       return requests.length === 0
         ? untested(name, "no request arrived")
-        : resultOf(name, length <= assertion.requestsMax, `${length} of ${requests.length} found none`);
+        : resultOf(name, length <= assertion.requestsMax, `${length} of ${requests.length} found none`, exposed);
     }
     case "crashes":
       return checkCrashes(assertion.max, evidence);
     case "userLatency": {
       const name = `users' p${assertion.percentile} latency is at most ${durationText(assertion.msMax)}`;
-      const ms = percentileOf(requests.filter(({ failure }) => failure === null).map(durationOf), assertion.percentile);
-      return ms === undefined
-        ? untested(name, "no request succeeded")
-        : resultOf(name, ms <= assertion.msMax, durationText(ms));
+      const served = requests.filter(({ failure }) => failure === null);
+      const ms = percentileOf(served.map(durationOf), assertion.percentile);
+      if (ms === undefined) return untested(name, "no request succeeded");
+      return resultOfShare(name, ms <= assertion.msMax, durationText(ms), {
+        exposed: countExposed(served, "successful request", evidence),
+        total: served.length,
+        percentMax: 100 - assertion.percentile,
+      });
     }
     case "userOutage":
       return checkOutage(assertion.msMax, evidence);
@@ -133,7 +140,8 @@ function checkCrashes(max: number, { periods, zones }: UserEvidence): AssertionR
       : listText(crashed);
   const [first, other] = new Set(periods.filter(({ state }) => state === "crashed").map(({ detail }) => detail));
   const detail = (other === undefined ? first : undefined) ?? "exited";
-  return resultOf(name, count <= max, count === 0 ? "none did" : `${names} ${detail}`);
+  const examined = { count: zones.length, unit: "instance" };
+  return resultOf(name, count <= max, count === 0 ? "none did" : `${names} ${detail}`, examined);
 }
 
 /** The worst route counts, so that requests which need no database cannot hide those that hang. */
@@ -149,7 +157,8 @@ function checkTimeouts(percentMax: number, { requests, times, hasFaults }: UserE
     return { percent: (100 * length) / own.length, text: `${length} of ${own.length} ${route}` };
   });
   const { percent, text } = shares.reduce((worst, each) => (each.percent > worst.percent ? each : worst));
-  return resultOf(name, percent <= percentMax, `${Math.round(percent)}% (${text}) got none`);
+  const examined = { count: during.length, unit: "request", ...(hasFaults && { scope: "during the faults" }) };
+  return resultOf(name, percent <= percentMax, `${Math.round(percent)}% (${text}) got none`, examined);
 }
 
 function checkOutage(msMax: number, { requests, times, hasFaults }: UserEvidence): AssertionResult {
@@ -158,7 +167,8 @@ function checkOutage(msMax: number, { requests, times, hasFaults }: UserEvidence
     return untested(name, "no request arrived during the faults");
   }
   const { outage } = measureRecovery(requests, times);
-  if (outage === null) return resultOf(name, true, "they failed no more often than in the steady state");
+  const exposed = countExposed(requests, "request", { times, hasFaults });
+  if (outage === null) return resultOf(name, true, "they failed no more often than in the steady state", exposed);
   const afterMs = outage.began + outage.ms - times.faultsEnded;
   const end = outage.isOngoing
     ? ", and still did at the end"
@@ -167,17 +177,18 @@ function checkOutage(msMax: number, { requests, times, hasFaults }: UserEvidence
       : afterMs > -2 * quietMs && outage.ms > msMax
         ? ", until the last fault ended"
         : "";
-  return resultOf(name, outage.ms <= msMax, `they failed for ${durationText(outage.ms)}${end}`);
+  return resultOf(name, outage.ms <= msMax, `they failed for ${durationText(outage.ms)}${end}`, exposed);
 }
 
 function checkRecovery(msMax: number, { requests, times, hasFaults, absence }: UserEvidence): AssertionResult {
   const name = `users recover within ${durationText(msMax)} of the last fault`;
   if (!hasFaults) return untested(name, "there was no fault to recover from");
-  if (absence !== undefined) return resultOf(name, false, absence);
+  if (absence !== undefined) return failed(name, absence);
   const { recoveryMs } = measureRecovery(requests, times);
   const before = countsOf(requests.filter(({ ended }) => ended < times.faultsBegan));
   const after = countsOf(requests.filter(({ began }) => began >= times.faultsEnded));
-  if (recoveryMs !== null) return resultOf(name, recoveryMs <= msMax, durationText(recoveryMs));
+  const examined = { count: after.requests, unit: "request", scope: "after the last fault" };
+  if (recoveryMs !== null) return resultOf(name, recoveryMs <= msMax, durationText(recoveryMs), examined);
   if (after.requests === 0) return untested(name, "no request arrived after the last fault");
   const watchedMs = times.ended - times.faultsEnded;
   const state =
@@ -187,7 +198,7 @@ function checkRecovery(msMax: number, { requests, times, hasFaults, absence }: U
   // The drill must have watched for at least the time that the assertion allows.
   return watchedMs < msMax
     ? untested(name, `they had not recovered after ${durationText(watchedMs)}; raise "recovery"`)
-    : resultOf(name, false, `not recovered when the drill ended; ${state}`);
+    : failed(name, `not recovered when the drill ended; ${state}`);
 }
 
 /** A route's loss is the larger of what its verification and its items show. */
@@ -211,5 +222,6 @@ function checkLost(requestsMax: number, { verified, findings, checks }: UserEvid
       : "; their work may still be in a queue, so set `traffic.settle` above its visibility timeout";
     return untested(name, `${unverified} of ${acknowledged} could not be verified: ${problem}${advice}`);
   }
-  return resultOf(name, lost <= requestsMax, `${lost} of ${acknowledged} ${lost === 1 ? "was" : "were"} lost`);
+  const actual = `${lost} of ${acknowledged} ${lost === 1 ? "was" : "were"} lost`;
+  return resultOf(name, lost <= requestsMax, actual, { count: acknowledged - unverified, unit: "verified request" });
 }

@@ -1,8 +1,9 @@
 // Judges the instances that started during an outage. One may exit or stay unready for as long as something that it
 // needs is down. The assertion on the users' recovery shows whether it works afterwards.
 import { durationText } from "@azimuth/harness/duration.ts";
+import { failed, resultOf, untested } from "@azimuth/runs/measures/checked-assertion.ts";
 import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
-import { resultOf, untested, type AssertionResult } from "../evidence/assertion-result.ts";
+import type { AssertionResult } from "../evidence/assertion-result.ts";
 import type { LoggedFault } from "../evidence/logged-fault.ts";
 import type { Replacement } from "../evidence/replacement.ts";
 import type { ServiceRecord } from "../evidence/service-record.ts";
@@ -24,18 +25,11 @@ export function checkStarts(evidence: StartEvidence): readonly AssertionResult[]
   if (evidence.faults.every(({ replacements }) => replacements === undefined)) return [];
   const name = "a new instance waits only for what it needs";
   const blocked = findBlockedStarts(evidence);
-  if (blocked.length > 0) return [resultOf(name, false, blocked.map(describeBlockedStart).join("; "))];
+  if (blocked.length > 0) return [failed(name, blocked.map(describeBlockedStart).join("; "))];
   const missing = findUntestedStart(evidence);
   if (missing !== undefined) return evidence.drill.isScenario ? [] : [untested(name, missing)];
-  return [
-    resultOf(
-      name,
-      true,
-      replacementsOf(evidence)
-        .map(({ instance, outcome }) => `${instance} ${outcomeTexts[outcome]}`)
-        .join(", "),
-    ),
-  ];
+  const starts = replacementsOf(evidence).map(({ instance, outcome }) => `${instance} ${outcomeTexts[outcome]}`);
+  return [resultOf(name, true, starts.join(", "), { count: starts.length, unit: "start" })];
 }
 
 export function replacementsOf({ faults }: Pick<StartEvidence, "faults">): readonly Replacement[] {

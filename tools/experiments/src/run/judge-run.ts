@@ -2,7 +2,7 @@
 import { judgeRecord } from "@azimuth/drills/judge/judge-record.ts";
 import { profileOf } from "@azimuth/runs/loads/all-loads.ts";
 import type { LoadAudit } from "@azimuth/runs/loads/load.ts";
-import type { CheckedAssertion } from "@azimuth/runs/measures/bounds.ts";
+import type { CheckedAssertion } from "@azimuth/runs/measures/checked-assertion.ts";
 import { nothingMeasured } from "@azimuth/runs/measures/measure-record.ts";
 import { recoveredForMs } from "@azimuth/runs/measures/request-measures.ts";
 import type { Sample } from "@azimuth/runs/record/run-record.ts";

@@ -3,7 +3,7 @@
 import type { ClusterEvent } from "@azimuth/cluster/events/cluster-event.ts";
 import type { RouterLog } from "@azimuth/drills/judge/judge-record.ts";
 import type { LoadAudit } from "@azimuth/runs/loads/load.ts";
-import type { CheckedAssertion } from "@azimuth/runs/measures/bounds.ts";
+import type { CheckedAssertion } from "@azimuth/runs/measures/checked-assertion.ts";
 import type { Measured } from "@azimuth/runs/measures/measure-record.ts";
 import type { Evidence, RunRecord, Sample } from "@azimuth/runs/record/run-record.ts";
 import type { ScriptFailure } from "@azimuth/runs/script/script-failure.ts";

@@ -5,6 +5,7 @@ import { readAmount, readShare, withoutUndefined, type Fields } from "../file/ya
 import { appliesTo, type Sweep } from "../sweep/plan-runs.ts";
 import { writtenText } from "../sweep/vary-fields.ts";
 import { isKnownMeasure, measureOf, type MeasureName } from "./all-measures.ts";
+import { oneRun, resultOf, untested, type CheckedAssertion } from "./checked-assertion.ts";
 import { measuredText, valueIn, type Measured } from "./measure-record.ts";
 import { multipleOf, type Unit } from "./units.ts";
 
@@ -15,13 +16,6 @@ export interface Bound {
   readonly max?: number | undefined;
   /** The values of varied fields to which it is restricted, as written in the file. */
   readonly where?: Readonly<Record<string, string>>;
-}
-
-export interface CheckedAssertion {
-  readonly name: string;
-  readonly result: "passed" | "failed" | "untested";
-  /** The measured value, or the reason why there is none. */
-  readonly actual: string;
 }
 
 export const limitReaders: Readonly<Record<Unit, FieldReader<number>>> = {
@@ -85,7 +79,9 @@ export function checkBound(bound: Bound, run: Measured): CheckedAssertion {
     limit === undefined ? [] : `${words} ${limitText(measureOf(measure).unit, limit)}`,
   );
   const name = `${measure} is ${limits.join(" and ")}`;
-  return { name, result: resultOfBound(bound, run), actual: measuredText(measure, run) };
+  const [holds, actual, samples] = [holdsIn(bound, run), measuredText(measure, run), run.samples?.[measure]];
+  if (holds === undefined) return untested(name, actual);
+  return resultOf(name, holds, actual, samples === undefined ? oneRun : { count: samples, unit: "request" });
 }
 
 /** Unlike a measured value, a limit keeps its digits. */
@@ -94,10 +90,11 @@ function limitText(unit: Unit, limit: number): string {
   return `${Number((limit / size).toPrecision(8))}${suffix}`;
 }
 
-function resultOfBound({ measure, min = 0, max = Infinity }: Bound, run: Measured): CheckedAssertion["result"] {
+/** Returns undefined if the run does not show it. */
+function holdsIn({ measure, min = 0, max = Infinity }: Bound, run: Measured): boolean | undefined {
   const value = valueIn(run, measure);
-  if (value === null) return "untested";
-  if (value > max) return "failed";
-  if (run.atLeast.includes(measure) && (max < Infinity || value < min)) return "untested";
-  return value < min ? "failed" : "passed";
+  if (value === null) return undefined;
+  if (value > max) return false;
+  if (run.atLeast.includes(measure) && (max < Infinity || value < min)) return undefined;
+  return value >= min;
 }

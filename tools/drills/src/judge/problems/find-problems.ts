@@ -4,7 +4,8 @@
 // Each of those leads to some problem, so that accepting all problems never hides a failure that was not listed.
 import { digest } from "@azimuth/harness/data/item.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
-import { resultOf, type AssertionResult } from "../../evidence/assertion-result.ts";
+import { failed } from "@azimuth/runs/measures/checked-assertion.ts";
+import type { AssertionResult } from "../../evidence/assertion-result.ts";
 import { measureFailure, type Failure } from "../../measure/failures/failure.ts";
 import { placeFindings } from "../../measure/failures/placed-finding.ts";
 import type { ProblemEvidence } from "../../measure/failures/problem-evidence.ts";
@@ -30,7 +31,7 @@ export function failuresFor(found: readonly Ruled<Occurrence>[], results: CheckR
   const hasFailed =
     results.assertions.some(({ result }) => result === "failed") ||
     results.guarantees.some(({ result }) => result === "violated");
-  return hasFailed ? [] : found.map(({ rule, message }) => resultOf(`no problem "${rule.kind}"`, false, message));
+  return hasFailed ? [] : found.map(({ rule, message }) => failed(`no problem "${rule.kind}"`, message));
 }
 
 /** Returns the problems of a drill that has failed, the gravest first. `found` is the result of `checkRules`. */

@@ -49,7 +49,7 @@ export function analyseRegions(evidence: RegionsEvidence): RegionsAnalysis {
   const used = tables.global.filter((table) =>
     own.some(({ region, tables: names }) => names.includes(table.name) && tables.find(region, table.name) === table),
   );
-  const hasStrongWrite = own.some(({ region, versions = [] }) =>
+  const { length: strongWrites } = own.filter(({ region, versions = [] }) =>
     versions.some(({ table }) => tables.find(region, table)?.consistency === "STRONG"),
   );
   const longest = (times: readonly number[]): number => Math.max(0, ...times);
@@ -60,6 +60,7 @@ export function analyseRegions(evidence: RegionsEvidence): RegionsAnalysis {
     failovers: moves,
     tables: used.map(({ name, consistency, regions }) => ({ name, consistency, regions })),
     checkedWrites: items.all.reduce((sum, { versions }) => sum + versions.filter(isAcknowledged).length, 0),
+    strongWrites,
     discardedWrites: discards.map(({ discarded, replacedBy }) => ({
       table: discarded.item.table.name,
       key: discarded.item.key,
@@ -70,7 +71,7 @@ export function analyseRegions(evidence: RegionsEvidence): RegionsAnalysis {
     recoveryPointMs:
       moves.length > 0
         ? longest(moves.map(({ recoveryPointMs }) => recoveryPointMs))
-        : (lag.exposureMs ?? (hasStrongWrite ? 0 : null)),
+        : (lag.exposureMs ?? (strongWrites > 0 ? 0 : null)),
     recoveryTimeMs:
       moves.length > 0
         ? longest(moves.map(({ recoveryTimeMs }) => recoveryTimeMs))

@@ -8,6 +8,8 @@ export interface RegionsSummary {
   readonly tables: readonly { name: string; consistency: Consistency; regions: readonly string[] }[];
   /** The number of acknowledged writes to eventually consistent tables that were checked for conflicts. */
   readonly checkedWrites: number;
+  /** The number of acknowledged writes to strongly consistent tables. */
+  readonly strongWrites: number;
   /** The acknowledged writes that last-writer-wins discarded, oldest first. */
   readonly discardedWrites: readonly DiscardedWrite[];
   /** The reason why more writes may have been discarded; null if the evidence is complete. */

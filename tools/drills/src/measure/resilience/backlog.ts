@@ -18,6 +18,8 @@ export interface Backlog {
   /** The share of the calls during the backlog that failed, were retried or were slow. */
   readonly degradedPercent: number;
   readonly hasDelayedRecovery: boolean;
+  /** The number of calls in the whole seconds after the faults. */
+  readonly calls: number;
 }
 
 const secondMs = 1_000;
@@ -43,8 +45,9 @@ export function measureBacklog(calls: readonly Call[], times: DrillTimes, stats:
   const normalMax = Math.max(raisedFactor * rateBefore, rateBefore + deviationsMin * Math.sqrt(rateBefore), busiest);
   const raised = seconds.flatMap((second, at) => (workIn(second) > normalMax ? [at] : []));
   const [first = Infinity] = raised;
+  const seen = { rateBefore, calls: seconds.flat().length };
   if (first - resumed >= startSecondsMax) {
-    return { ms: 0, isUnfinished: false, rateBefore, rate: 0, degradedPercent: 0, hasDelayedRecovery: false };
+    return { ...seen, ms: 0, isUnfinished: false, rate: 0, degradedPercent: 0, hasDelayedRecovery: false };
   }
   const end = 1 + (raised.find((at, position) => (raised[position + 1] ?? Infinity) - at > pauseSecondsMin) as number);
   const during = seconds.slice(first, end).flat();
@@ -55,9 +58,9 @@ export function measureBacklog(calls: readonly Call[], times: DrillTimes, stats:
   const degradedPercent = (100 * degraded.length) / during.length;
   const isServing = during.filter(({ outcome }) => outcome === "completed").length >= (rateBefore * (end - first)) / 2;
   return {
+    ...seen,
     ms: end * secondMs,
     isUnfinished: end === seconds.length,
-    rateBefore,
     rate: during.length / (end - first),
     degradedPercent,
     hasDelayedRecovery: isServing && degradedPercent >= degradedPercentMin && (stats.recoveryMs ?? Infinity) > secondMs,

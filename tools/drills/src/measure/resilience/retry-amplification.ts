@@ -12,6 +12,8 @@ export interface RetryAmplification {
   /** The requests during the faults, divided by those that were not retries. */
   readonly factor: number;
   readonly requests: number;
+  /** Those of them that failed, and so could have been retried. */
+  readonly failed: number;
   readonly sdkRetries: number;
   /** The calls with which the application itself repeated a failed call, or the calls that led to it. */
   readonly applicationRetries: number;
@@ -51,6 +53,7 @@ export function measureRetries(calls: readonly Call[], times: DrillTimes): Retry
   return {
     factor: requests.length / Math.max(1, requests.length - sdkRetries - applicationRetries),
     requests: requests.length,
+    failed: requests.filter(isFailure).length,
     sdkRetries,
     applicationRetries,
     rateBefore: rateBefore ?? null,

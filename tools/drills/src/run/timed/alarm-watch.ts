@@ -9,7 +9,8 @@ import { listAt, numberAt, stringAt } from "@azimuth/operator/json-fields.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
 import { Ending, sleep } from "@azimuth/harness/sleep.ts";
 import type { ServiceClient } from "@azimuth/runs/loads/service-client.ts";
-import { resultOf, untested, type AssertionResult } from "../../evidence/assertion-result.ts";
+import { failed, oneRun, resultOf, untested } from "@azimuth/runs/measures/checked-assertion.ts";
+import type { AssertionResult } from "../../evidence/assertion-result.ts";
 import { isAlarmAssertion, type AlarmAssertion, type Assertion, type Drill } from "../../spec/drill.ts";
 import { findMissingEvidence, metricsOf, type Metric } from "./alarm-evidence.ts";
 
@@ -123,7 +124,7 @@ export class AlarmWatch {
     }
     // The minute in which the faults began also has the requests of the setup.
     const missing = await this.#findMissingEvidence(alarm, Math.ceil(this.#beganAt / minuteMs) * minuteMs);
-    return missing === undefined ? resultOf(name, true, `it is ${alarm.state}`) : untested(name, missing);
+    return missing === undefined ? resultOf(name, true, `it is ${alarm.state}`, oneRun) : untested(name, missing);
   }
 
   #findMissingEvidence({ metrics }: Alarm, start: number): Promise<string | undefined> {
@@ -153,25 +154,26 @@ export class AlarmWatch {
 
   async #checkState(assertion: Extract<AlarmAssertion, { readonly kind: "alarm-state" }>): Promise<void> {
     const { name, atMs, states } = assertion;
+    const title = describe(assertion);
     await sleep(this.#deps.clock, atMs, this.#ending);
     if (this.#deps.clock.now() < this.#began + atMs - pollMs) return;
     const alarm = (await this.#read(readMsMax))?.get(name);
-    if (alarm === undefined) return this.#record(assertion, "untested", "its state could not be read");
+    if (alarm === undefined) return this.#record(assertion, untested(title, "its state could not be read"));
     if (atMs > 0 && atMs < alarm.breachMs + alarm.periodMs && alarm.state !== "ALARM") {
       const actual = `it was ${alarm.state}, but had no time to change; raise --time-scale`;
-      return this.#record(assertion, "untested", actual);
+      return this.#record(assertion, untested(title, actual));
     }
     const missing =
       alarm.state === "ALARM"
         ? undefined
         : await this.#findMissingEvidence(alarm, this.#beganAt - alarm.breachMs - alarm.periodMs);
-    if (missing !== undefined) return this.#record(assertion, "untested", missing);
-    if (states.includes(alarm.state)) return this.#record(assertion, "passed", `it was ${alarm.state}`);
-    this.#fail(assertion, `it was ${alarm.state}: ${alarm.reason}`);
+    if (missing !== undefined) return this.#record(assertion, untested(title, missing));
+    if (!states.includes(alarm.state)) return this.#fail(assertion, `it was ${alarm.state}: ${alarm.reason}`);
+    this.#record(assertion, resultOf(title, true, `it was ${alarm.state}`, oneRun));
   }
 
   #fail(assertion: AlarmAssertion, actual: string): void {
-    this.#record(assertion, "failed", actual);
+    this.#record(assertion, failed(describe(assertion), actual));
     if (this.#faultsMs > 0) return;
     this.#deps.addNote(`The faults ended early because of the alarm ${assertion.name}.`);
     this.#deps.stopFaults();
@@ -184,8 +186,8 @@ export class AlarmWatch {
     );
   }
 
-  #record(assertion: AlarmAssertion, result: AssertionResult["result"], actual: string): void {
-    this.#results.set(assertion, { name: describe(assertion), result, actual });
+  #record(assertion: AlarmAssertion, result: AssertionResult): void {
+    this.#results.set(assertion, result);
   }
 
   async #read(retryMs: number): Promise<ReadonlyMap<string, Alarm> | undefined> {

@@ -74,18 +74,20 @@ export function testWay(way: string, entries: Readonly<Record<Check, Entry>>): v
   test(`${way}: each kind of assertion has a row`, () => {
     assert.deepEqual(Object.keys(entries).toSorted(), checks.toSorted());
   });
-  for (const [check, entry] of Object.entries(entries)) {
-    if ("reason" in entry) {
-      test(`${way}: ${check} is not offered, because ${entry.reason}`, async () => assert.ok(await entry.isRefused()));
-      continue;
-    }
-    test(`${way}: ${check} fails on planted damage, and more damage is never judged better`, async (t) => {
-      const { cells = allCells } = entry;
-      t.diagnostic(`${cells.length + 1} cells`);
-      const wrong = await findWrongCells(entry, cells);
-      assert.ok(wrong.length === 0, wrong.map((line) => `${way}, ${check}, ${line}`).join("\n"));
-    });
+  for (const [check, entry] of Object.entries(entries)) testRow(way, check, entry);
+}
+
+export function testRow(way: string, check: string, entry: Entry): void {
+  if ("reason" in entry) {
+    test(`${way}: ${check} is not offered, because ${entry.reason}`, async () => assert.ok(await entry.isRefused()));
+    return;
   }
+  test(`${way}: ${check} fails on planted damage, and more damage is never judged better`, async (t) => {
+    const { cells = allCells } = entry;
+    t.diagnostic(`${cells.length + 1} cells`);
+    const wrong = await findWrongCells(entry, cells);
+    assert.ok(wrong.length === 0, wrong.map((line) => `${way}, ${check}, ${line}`).join("\n"));
+  });
 }
 
 /** Returns a line for each cell whose verdict is wrong. */

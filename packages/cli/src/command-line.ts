@@ -2,7 +2,8 @@
 // `parseCommandLine` only parses them. The commands themselves are declared in commands/.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { CommandError, UsageError } from "./command-error.ts";
+import { UsageError } from "./command-error.ts";
+import { describeError } from "./describe-error.ts";
 import { commandSet, type CommandInput } from "./commands/all-commands.ts";
 import type { CommandContext } from "./context.ts";
 import { root } from "@azimuth/local-cluster/installation.ts";
@@ -83,25 +84,4 @@ function invalidLine(error: unknown): InvalidLine {
 
 function version(): string {
   return (JSON.parse(readFileSync(join(root, "package.json"), "utf8")) as { readonly version: string }).version;
-}
-
-/** Expected errors are reported by their message, and bugs with their stack trace. */
-async function describeError(error: unknown): Promise<{ readonly message: string; readonly isUsage: boolean }> {
-  if (error instanceof CommandError) return { message: error.message, isUsage: false };
-  const { TemporaryFolderError } = await import("@azimuth/foundation/disk/real-temporary-folder.ts");
-  const { OutputError } = await import("@azimuth/foundation/disk/real-own-files.ts");
-  const { FlagError } = await import("@azimuth/foundation/flags.ts");
-  const { UnusableSystemError } = await import("@azimuth/storage/rocksdb-binding.ts");
-  const { PortTakenError } = await import("@azimuth/local-cluster/local-ports.ts");
-  const { ClusterError, UnusableDirectory } = await import("@azimuth/local-cluster/start-failure.ts");
-  const isExpected = [
-    ClusterError,
-    FlagError,
-    OutputError,
-    PortTakenError,
-    TemporaryFolderError,
-    UnusableSystemError,
-  ].some((kind) => error instanceof kind);
-  const { message, stack } = error as Error;
-  return { message: isExpected ? message : String(stack ?? error), isUsage: error instanceof UnusableDirectory };
 }

@@ -1,6 +1,7 @@
 // Declares `azimuth drill` and its subcommands, except `drill all` and `drill limit`.
 import { seedMax } from "@azimuth/faults/catalog.ts";
 import { parametersIn } from "@azimuth/operator/options/template-parameters.ts";
+import { repeatMax } from "@azimuth/runs/sweep/plan-runs.ts";
 import { UsageError } from "../command-error.ts";
 import { defineCommand, type Argument, type Flag, type FlagValues, type ParentCommand } from "../parser/definition.ts";
 import { optionFlags, parseStartOptions } from "./cluster.ts";
@@ -61,18 +62,30 @@ export const drillList = defineCommand({
 
 export const drillRun = defineCommand({
   name: "drill run",
-  summary: "Run one drill",
+  summary: "Run drills",
   details:
     "It uses the running cluster, or else starts a temporary one. " +
     "With --service, your HTTP service runs in each zone, and its users decide the verdict. With PROGRAM, " +
     "only your application's DynamoDB calls are measured. Ctrl-C ends the drill and heals its faults. " +
     "A drill with `variants` or `repeat` compares its runs. Each has a temporary cluster, except with a Compose " +
-    "service.\n\n" +
-    "Exit codes: 0 passed, 1 failed, 2 no verdict (docs/troubleshooting.md).",
-  arguments: [drillArgument],
+    "service. For several drills, --repeat and --baseline, see docs/guides/ci.md.\n\n" +
+    "Exit codes: 0 passed, 1 failed or regressed, 2 no verdict (docs/troubleshooting.md).",
+  arguments: [
+    {
+      ...drillArgument,
+      repeatable: true,
+      description: "A drill file, a folder of them, an AWS FIS template, or a built-in drill",
+    },
+  ],
   program: "optional",
   flags: {
     ...drillFlags,
+    repeat: {
+      value: "N",
+      isSectionOnly: true,
+      description: "Run each drill N times, on the running cluster if there is one",
+    },
+    baseline: { value: "DIR", description: "Fail for a regression against the reports in this folder; needs 3 runs" },
     isolate: { description: "Keep all of the drill's commands away from AWS, even if it starts no application" },
     requests: { description: "Also write NAME.requests.csv, with a row for each request or action of the load" },
     ...hostFlags,
@@ -82,11 +95,15 @@ export const drillRun = defineCommand({
     ["azimuth drill run zone-loses-power", "Run a built-in drill"],
     ["azimuth drill run zone-loses-power --service-from shop.yaml", "Run it with the service and traffic of a file"],
     ["azimuth drill run zone-loses-power --setup ./create-tables.sh -- python app.py", "Run it with your application"],
+    ["azimuth drill run drills/ --repeat 3 --baseline last-night", "Run a folder of drills, and fail for a regression"],
   ],
   errorExitCode: 2,
-  parse: ({ flags, typedFlags, args: [file = ""], program }) => ({
+  parse: ({ flags, typedFlags, args: [file = "", ...moreFiles], program }) => ({
     kind: "run-drill",
     file,
+    ...(moreFiles.length > 0 && { moreFiles }),
+    ...(flags.repeat !== undefined && { repeat: parseWholeNumber("repeat", flags.repeat, 1, repeatMax) }),
+    ...(flags.baseline !== undefined && { baseline: flags.baseline }),
     run: program.length === 0 ? undefined : parseProgram(program),
     ...parseDrillFlags(flags),
     ...parseHostFlags(flags, typedFlags),
@@ -94,7 +111,7 @@ export const drillRun = defineCommand({
     ...(flags.requests && { writesRequests: true }),
     ...(flags.parameter && { parameters: Object.fromEntries(parametersIn(flags.parameter)) }),
   }),
-  run: async (context, input) => (await import("../drills/run-comparison.ts")).runDrillFile(context, input),
+  run: async (context, input) => (await import("../drills/run-drills.ts")).runDrills(context, input),
 });
 
 export const drillJudge = defineCommand({
@@ -122,12 +139,13 @@ export const drillCompare = defineCommand({
   summary: "Compare the saved reports of drills",
   details:
     "A winner needs at least three runs on each side: a folder of reports, or the report of a drill with " +
-    "`repeat`. It writes comparison.html and comparison.json.\n\nExit codes: 0 compared, 2 a report cannot be used.",
+    "`repeat`. It writes comparison.html and comparison.json, or a pair for each drill if the folders have several. " +
+    "To fail a job for a regression, use `drill run --baseline`.\n\nExit codes: 0 compared, 2 a report cannot be used.",
   arguments: [
     {
       name: "REPORT",
       repeatable: true,
-      description: "A JSON report, or a folder with the reports of repeated runs",
+      description: "A JSON report, or a folder of reports",
     },
   ],
   flags: {

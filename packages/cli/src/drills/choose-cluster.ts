@@ -37,6 +37,22 @@ export function inMemory<Command extends ClusterChoice>(command: Command): Comma
   return { ...command, start: { options: { inMemory: true, ...options }, isTyped } };
 }
 
+/** Returns false if the drill gets a temporary cluster. Throws a CommandError. */
+export async function usesRunningCluster(
+  context: CommandContext,
+  drill: Drill,
+  command: ClusterChoice,
+): Promise<boolean> {
+  const { where, start: { isTyped = false } = {} } = command;
+  const isNamed = (where.data ?? consoleOf(where, context.environment)) !== undefined;
+  if (isNamed && isTyped) {
+    throw new CommandError("A start option such as --tables needs a temporary cluster, but another one is named.");
+  }
+  // Without traffic of its own, a drill watches an application that already has a cluster.
+  const hasTraffic = (drill.load ?? drill.run ?? drill.service?.run) !== undefined;
+  return isNamed || !hasTraffic || (!isTyped && (await isRunning(context.invocation.defaultData)));
+}
+
 /** Calls `work` with the command for the chosen cluster, and returns its exit code. */
 export async function onSomeCluster<Command extends ClusterChoice>(
   context: CommandContext,
@@ -44,14 +60,8 @@ export async function onSomeCluster<Command extends ClusterChoice>(
   command: Command,
   work: (command: Command) => Promise<number>,
 ): Promise<number> {
-  const { where, start: { options = {}, isTyped = false } = {} } = command;
-  const isNamed = (where.data ?? consoleOf(where, context.environment)) !== undefined;
-  if (isNamed && isTyped) {
-    throw new CommandError("A start option such as --tables needs a temporary cluster, but another one is named.");
-  }
-  // Without traffic of its own, a drill watches an application that already has a cluster.
-  const hasTraffic = (drill.load ?? drill.run ?? drill.service?.run) !== undefined;
-  if (isNamed || !hasTraffic || (!isTyped && (await isRunning(context.invocation.defaultData)))) return work(command);
+  if (await usesRunningCluster(context, drill, command)) return work(command);
+  const { options = {} } = command.start ?? {};
   let isInterrupted = false;
   // This handler stays until the cluster has stopped, so that a signal never prevents the clean-up.
   const removeHandlers = onInterrupt(() => (isInterrupted = true));

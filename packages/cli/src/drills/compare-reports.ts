@@ -1,19 +1,21 @@
 // Runs `azimuth drill compare`: sets saved reports side by side. A drill's report is a variant with one run, a folder
-// is a variant with a run for each report in it, and the report of a comparison brings its own variants.
-import { readdirSync, statSync } from "node:fs";
+// is a variant with the runs of its reports, and the report of a comparison brings its own variants. Folders with
+// several drills get a comparison for each drill.
 import { join, resolve } from "node:path";
-import { compareVariants, type VariantRuns } from "@azimuth/drills/judge/compare/comparison.ts";
-import type { RunSummary } from "@azimuth/drills/judge/compare/run-summary.ts";
-import { readSavedReport, type SavedReport } from "@azimuth/drills/judge/compare/saved-report.ts";
-import { fileBytesMax } from "@azimuth/foundation/real-input-file.ts";
+import { compareVariants } from "@azimuth/drills/judge/compare/comparison.ts";
+import { differingConditions } from "@azimuth/drills/judge/compare/run-summary.ts";
+import { savedComparisonName } from "@azimuth/drills/judge/compare/saved-report.ts";
+import { measuredRuns, type VariantRuns } from "@azimuth/drills/judge/compare/variant-runs.ts";
+import { visible } from "@azimuth/harness/data/item.ts";
 import { variantsMax } from "@azimuth/runs/sweep/vary-fields.ts";
 import { CommandError } from "../command-error.ts";
 import { jsonText, type CommandContext } from "../context.ts";
 import { answerLines } from "../experiments/results-text.ts";
-import { readTextFile, unreadable } from "../read-file.ts";
 import { comparedResults, comparisonHtml } from "./comparison-report.ts";
 import { comparisonText } from "./comparison-text.ts";
-import { reportsFolder, writeComparison } from "./report-files.ts";
+import { fileNameOf, keepEarlierReports, reportsFolder, takeReports, writeComparison } from "./report-files.ts";
+import type { ReportName } from "./report-names.ts";
+import { distinctRuns, isFolderAt, readReport, seriesIn, seriesName } from "./saved-runs.ts";
 
 export interface CompareReports {
   /** The files and folders, as the user has typed them. */
@@ -22,75 +24,110 @@ export interface CompareReports {
   readonly json: boolean;
 }
 
+/** The runs that one argument names. */
+interface Source {
+  readonly name: string;
+  readonly isFolder: boolean;
+  /** They are named after their drills. `variant` is the name of one within the report of a comparison. */
+  readonly series: readonly (VariantRuns & { readonly variant?: string })[];
+}
+
+interface Group {
+  /** Undefined if all runs are in one comparison. */
+  readonly drill: string | undefined;
+  readonly variants: readonly VariantRuns[];
+}
+
 export function compareReports(context: CommandContext, { paths, reports, json }: CompareReports): void {
-  const { invocation, print } = context;
+  const { invocation, print, warn } = context;
   const target = join(reportsFolder(context, reports), "comparison");
-  const overwritten = paths.find((path) => resolve(invocation.folder, path) === `${target}.json`);
-  if (overwritten !== undefined) {
-    throw new CommandError(`The comparison would overwrite ${overwritten}; name another folder with --reports.`);
+  const replaced = paths.find((path) => resolve(invocation.folder, path) === `${target}.json`);
+  if (replaced !== undefined) {
+    throw new CommandError(`The comparison would overwrite ${replaced}; name another folder with --reports.`);
   }
-  const variants = paths.flatMap((path) => variantsAt(invocation.folder, path, paths.length > 1));
-  if (variants.length < 2 || variants.length > variantsMax) {
-    throw new CommandError(`A comparison takes 2 to ${variantsMax} reports or variants, not ${variants.length}.`);
+  const sources = paths.map((path) => sourceAt(invocation.folder, path));
+  const isByDrill = sources.length > 1 && sources.some(({ isFolder, series }) => isFolder && series.length > 1);
+  const all = isByDrill ? groupsByDrill(sources) : [{ drill: undefined, variants: variantsOf(sources) }];
+  const groups = all.filter(({ variants }) => !isByDrill || variants.length > 1);
+  if (groups.length === 0) throw new CommandError(`No drill has reports in more than one of ${paths.join(", ")}.`);
+  const invalid = groups.map(({ variants }) => variants.length).find((count) => count < 2 || count > variantsMax);
+  if (invalid !== undefined) {
+    throw new CommandError(`A comparison takes 2 to ${variantsMax} reports or variants, not ${invalid}.`);
   }
+  const names: ReportName[] = [];
+  try {
+    const documents = groups.map(({ drill, variants }) => {
+      const name = takeReports(drill === undefined ? target : `${target}-${fileNameOf(drill)}`, {});
+      names.push(name);
+      const heading = json || drill === undefined ? "" : `${names.length > 1 ? "\n" : ""}== ${visible(drill)}\n`;
+      const { document, text } = compare(context, name.path, variants, [drill ?? [], paths.join(", ")].flat());
+      if (!json) print(`${heading}${text}`);
+      return { ...document, drill };
+    });
+    if (json) print(jsonText(isByDrill ? documents : documents[0]));
+  } finally {
+    for (const name of names) name.release();
+  }
+  for (const { drill = "", variants } of all.filter((group) => !groups.includes(group))) {
+    warn(`Only ${variants[0]?.name} has reports of ${visible(drill)}, so that drill is not compared.`);
+  }
+}
+
+/** Writes the reports of one comparison. */
+function compare(context: CommandContext, path: string, variants: readonly VariantRuns[], subject: readonly string[]) {
   const names = variants.map(({ name }) => name);
   const named = variants.map(({ name, runs }, position) => ({
     name: names.indexOf(name) === position ? name : `${name} (${position + 1})`,
     runs,
   }));
-  const comparison = compareVariants({ name: "Comparison", description: paths.join(", "), variants: named });
+  const comparison = compareVariants({ name: savedComparisonName, description: subject.join(": "), variants: named });
   const results = comparedResults(comparison);
   const document = { ...comparison, answer: results.answer, answerNote: results.answerNote };
-  const page = writeComparison(context, target, document, comparisonHtml(comparison, results));
+  keepEarlierReports(context, path);
+  const page = writeComparison(context, path, document, comparisonHtml(comparison, results));
   const text = `${[...answerLines(results, context), ""].join("\n")}${comparisonText(comparison, context)}`;
-  print(json ? jsonText(document) : `${text}Report: ${invocation.shown(page)}\n`);
+  return { document, text: `${text}Report: ${context.invocation.shown(page)}\n` };
 }
 
-function variantsAt(folder: string, path: string, isOneOfSeveral: boolean): readonly VariantRuns[] {
-  if (orExplain(path, () => statSync(resolve(folder, path))).isDirectory()) {
-    return [{ name: path.replace(/(?<=.)[\\/]+$/, ""), runs: runsIn(folder, path) }];
+function sourceAt(folder: string, path: string): Source {
+  if (isFolderAt(folder, path)) {
+    const series = seriesIn(folder, path);
+    if (series.length === 0) throw new CommandError(`The folder ${path} has no JSON report of a drill.`);
+    // Single runs under the same conditions are repeats, whatever their drills are called.
+    const runs = distinctRuns(series);
+    const areRepeats = series.every((each) => each.runs.length === 1) && differingConditions(runs).length === 0;
+    const name = path.replace(/(?<=.)[\\/]+$/, "");
+    return { name, isFolder: true, series: areRepeats ? [{ name: series[0]?.name ?? name, runs }] : series };
   }
-  const report = readReport(folder, path);
-  const name = path.replace(/\.json$/i, "");
-  if (report.kind === "run") return [{ name, runs: [report.run] }];
-  const { variants } = report;
-  return variants.map(({ name: own, runs }) => ({
-    name: variants.length === 1 ? name : isOneOfSeveral ? `${name}: ${own}` : own,
+  const [report, name] = [readReport(folder, path), path.replace(/\.json$/i, "")];
+  if (report.kind === "invalid") throw new CommandError(`${path} ${report.reason}.`);
+  if (report.kind === "run") return { name, isFolder: false, series: [{ name: report.name, runs: [report.run] }] };
+  const series = report.variants.map(({ name: variant, runs }, _position, { length }) => ({
+    name: seriesName(report.name ?? name, variant, length),
+    variant,
     runs,
   }));
+  return { name, isFolder: false, series };
 }
 
-function runsIn(folder: string, path: string): readonly RunSummary[] {
-  const files = orExplain(path, () => readdirSync(resolve(folder, path))).filter((file) =>
-    /^[^.].*\.json$/i.test(file),
+function variantsOf(sources: readonly Source[]): readonly VariantRuns[] {
+  return sources.flatMap(({ name, series }) =>
+    series.map(({ name: drill, variant = drill, runs }) => ({
+      name: series.length === 1 ? name : sources.length > 1 ? `${name}: ${variant}` : variant,
+      runs,
+    })),
   );
-  const runs = files
-    .map((file) => readReport(folder, join(path, file)))
-    .flatMap((report) => (report.kind === "run" ? [report.run] : []));
-  if (runs.length === 0) {
-    throw new CommandError(
-      `The folder ${path} has no JSON report of a single run; give a folder of one variant, ` +
-        "or the JSON report of a comparison.",
-    );
-  }
-  // A copy of a report is no further run.
-  const distinct = [...new Map(runs.map((run) => [`${run.times.began} ${run.seed}`, run])).values()];
-  if (new Set(distinct.map(({ conditions }) => JSON.stringify(conditions))).size > 1) {
-    throw new CommandError(`The reports in ${path} are of different drills, so they are not repeats of one variant.`);
-  }
-  return distinct.sort((one, other) => one.times.began - other.times.began);
 }
 
-function readReport(folder: string, path: string): Exclude<SavedReport, { readonly kind: "invalid" }> {
-  const report = readSavedReport(readTextFile(resolve(folder, path), path, fileBytesMax.other));
-  if (report.kind === "invalid") throw new CommandError(`${path} ${report.reason}.`);
-  return report;
-}
-
-function orExplain<Result>(path: string, read: () => Result): Result {
-  try {
-    return read();
-  } catch (error) {
-    throw unreadable(path, error);
-  }
+/** Drills of one name in one folder are told apart by their conditions. */
+function groupsByDrill(sources: readonly Source[]): readonly Group[] {
+  const all = sources.flatMap((source) => source.series.map((series) => ({ source, series })));
+  const isAmbiguous = (name: string): boolean =>
+    sources.some(({ series }) => series.filter((each) => each.name === name).length > 1);
+  const keyOf = ({ name, runs }: VariantRuns): string =>
+    JSON.stringify([name, isAmbiguous(name) && (measuredRuns({ runs })[0] ?? runs[0])?.conditions]);
+  return [...Map.groupBy(all, ({ series }) => keyOf(series)).values()].map((members) => ({
+    drill: members[0]?.series.name,
+    variants: members.map(({ source, series }) => ({ name: source.name, runs: series.runs })),
+  }));
 }

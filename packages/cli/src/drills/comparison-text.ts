@@ -1,22 +1,24 @@
 // Writes a comparison of drills for a terminal, with a column for each variant.
 import type { Comparison } from "@azimuth/drills/judge/compare/comparison.ts";
 import {
+  baselineLines,
   differencesText,
   headlineText,
   legend,
-  outcomesText,
   problemLines,
-  rangeTexts,
+  toneOf,
 } from "@azimuth/drills/report/compare/comparison-wording.ts";
 import { rowLabelOf } from "@azimuth/drills/judge/compare/ranking.ts";
+import { outcomesText, rangeText } from "@azimuth/drills/judge/compare/variant-runs.ts";
 import { visible } from "@azimuth/harness/data/item.ts";
 import { painter } from "@azimuth/harness/report/terminal-colours.ts";
 import { textTable } from "../text-table.ts";
 
 const notesShown = 10;
+export const outcomeColours = { passed: "green", failed: "red", none: "yellow" } as const;
 
 export function comparisonText(comparison: Comparison, { colour }: { readonly colour: boolean }): string {
-  const { name, variants, summary, notes, winner } = comparison;
+  const { name, variants, summary, notes } = comparison;
   const paint = painter(colour);
   const section = (title: string, lines: readonly string[]): readonly string[] =>
     lines.length === 0
@@ -24,10 +26,7 @@ export function comparisonText(comparison: Comparison, { colour }: { readonly co
       : ["", paint(title, "bold"), ...lines.flatMap((line) => line.split("\n")).map((line) => `  ${visible(line)}`)];
   const rows = comparison.measures.map((measure) => [
     rowLabelOf(measure.name),
-    ...measure.ranges.map((range) => {
-      const [median, ends] = rangeTexts(measure.name, range);
-      return ends === "" ? median : `${median} (${ends})`;
-    }),
+    ...measure.ranges.map((range) => rangeText(measure.name, range)),
     measure.winner === null ? "" : paint(visible(measure.winner), "green"),
   ]);
   const head = ["", ...variants.map((variant) => visible(variant.name)), variants.length > 1 ? "best" : ""];
@@ -45,7 +44,8 @@ export function comparisonText(comparison: Comparison, { colour }: { readonly co
     ...section("Notes", [...notes.slice(0, notesShown), ...more]),
     "",
     ...(differences === undefined ? [] : [paint(visible(differences), "yellow")]),
-    `${visible(name)}: ${paint(visible(headlineText(comparison)), winner === null ? "yellow" : "green")}. ` +
+    ...baselineLines(comparison).map((line) => visible(line)),
+    `${visible(name)}: ${paint(visible(headlineText(comparison)), outcomeColours[toneOf(comparison)])}. ` +
       visible(summary),
   ].join("\n")}\n`;
 }

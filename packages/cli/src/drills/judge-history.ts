@@ -17,7 +17,16 @@ import { jsonText, type CommandContext } from "../context.ts";
 import { projectSecrets } from "../project-secrets.ts";
 import { findDrill } from "./drill-files.ts";
 import { gzipLines } from "./gzip-lines.ts";
-import { exitCodes, fileNameOf, historyExtension, reportsFolder, writeFiles, writeReports } from "./report-files.ts";
+import {
+  exitCodes,
+  fileNameOf,
+  historyExtension,
+  keepEarlierVerdict,
+  reportsFolder,
+  withReports,
+  writeFiles,
+  writeReports,
+} from "./report-files.ts";
 import { withService } from "./service-options.ts";
 
 export interface JudgeHistory {
@@ -50,21 +59,25 @@ export async function judgeHistory(context: CommandContext, command: JudgeHistor
   const verdict = withoutSecrets(buildVerdict({ ...history, drill }), projectSecrets(context, { drill }));
   print(verdictText(verdict, context));
   if (command.reports !== undefined) {
-    const path = join(reportsFolder(context, command.reports), fileNameOf(drill.name));
-    print(`Report: ${invocation.shown(writeReports(context, path, verdict))}\n`);
+    await withReports(join(reportsFolder(context, command.reports), fileNameOf(drill.name)), {}, (path) => {
+      keepEarlierVerdict(path);
+      print(`Report: ${invocation.shown(writeReports(context, path, verdict))}\n`);
+    });
   }
   return exitCodes[verdict.outcome];
 }
 
 /** Returns the exit code. */
-function reportCalls(context: CommandContext, { reports }: JudgeHistory, history: CallsHistory): number {
+async function reportCalls(context: CommandContext, { reports }: JudgeHistory, history: CallsHistory): Promise<number> {
   const all = concealed(judgeCallsHistory(history), projectSecrets(context));
   const rows = all.scenarios.map((result) => rowText(result, context));
   context.print([headingText, ...rows, summaryText(all, context)].join("\n"));
   if (reports !== undefined) {
-    const path = join(reportsFolder(context, reports), history.kind);
-    writeFiles(context, path, { html: allHtml(all), xml: allJunit(all), json: jsonText(allJson(all)) });
-    context.print(`Report: ${context.invocation.shown(`${path}.html`)}\n`);
+    await withReports(join(reportsFolder(context, reports), history.kind), {}, (path) => {
+      keepEarlierVerdict(path);
+      writeFiles(context, path, { html: allHtml(all), xml: allJunit(all), json: jsonText(allJson(all)) });
+      context.print(`Report: ${context.invocation.shown(`${path}.html`)}\n`);
+    });
   }
   return exitCodes[all.outcome];
 }

@@ -1,4 +1,5 @@
-// Names and writes the report files of drills, comparisons and experiments. A report replaces only an earlier report.
+// Names and writes the report files of drills, comparisons and experiments. A report replaces only an earlier report,
+// and one of real runs is first moved aside (earlier-reports.ts).
 import { existsSync, readdirSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { gzipSync } from "node:zlib";
@@ -20,6 +21,8 @@ import { isFolder } from "@azimuth/foundation/disk/real-own-folders.ts";
 import { makeFolders } from "@azimuth/foundation/real-folders.ts";
 import type { CommandContext } from "../context.ts";
 import { withoutProjectSecrets, type SecretsContext } from "../project-secrets.ts";
+import { earlierFolderOf, findEarlierReports, moveNumberedReports, type MoveEarlier } from "./earlier-reports.ts";
+import { takeReportName, type ReportName } from "./report-names.ts";
 
 export const reportsDefault = "drill-reports";
 export const historyExtension = "history.gz";
@@ -71,10 +74,27 @@ export function writeComparison(context: SecretsContext, path: string, compariso
   return `${path}.html`;
 }
 
+/** Prepares the move of the reports at `path`, which a report of real runs is about to replace. */
+export function earlierReportsAt(context: CommandContext, path: string): MoveEarlier {
+  keepOtherReports(context, path, "real");
+  moveNumberedReports(path, extensions);
+  return findEarlierReports(path, extensions);
+}
+
+export function keepEarlierReports(context: CommandContext, path: string): void {
+  earlierReportsAt(context, path)();
+}
+
+/** Moves the reports that a new verdict replaces. The history from which it was computed stays. */
+export function keepEarlierVerdict(path: string): void {
+  findEarlierReports(path, ["html", "json", "xml"])(`${path}.`);
+}
+
 /** Renames the reports at `path` if the other engine has written them, because both use the name of the file. */
 export function keepOtherReports({ warn, invocation }: CommandContext, path: string, own: "real" | "simulated"): void {
   const earlier = existsSync(`${path}.series.csv`) ? "simulated" : "real";
   if (earlier === own || !isGenerated(`${path}.html`)) return;
+  if (earlier === "real") findEarlierReports(`${path}.real`, sharedExtensions)();
   for (const extension of sharedExtensions) {
     const [from, to] = [`${path}.${extension}`, `${path}.${earlier}.${extension}`];
     if (isGenerated(from)) renameGenerated(from, reportAt(to));
@@ -100,6 +120,34 @@ export function writeParts(context: SecretsContext, path: string, parts: Iterabl
     for (const part of parts) yield withoutProjectSecrets(context, path, part);
   }
   writeOutput(reportAt(path), masked());
+}
+
+/** Calls `work` with the path that it alone may write: `wanted`, unless another drill is writing that. */
+export async function withReports<Result>(
+  wanted: string,
+  options: { readonly hasRuns?: boolean },
+  work: (path: string) => Result | Promise<Result>,
+): Promise<Result> {
+  const { path, release } = takeReports(wanted, options);
+  try {
+    return await work(path);
+  } finally {
+    release();
+  }
+}
+
+/** Like `reserveReports`, and also takes the name until it is released. */
+export function takeReports(wanted: string, options: { readonly hasRuns?: boolean }): ReportName {
+  explained({ path: dirname(wanted), shown: "The reports" }, () => makeFolders(dirname(wanted)));
+  const name = takeReportName(wanted);
+  try {
+    reserveReports(name.path, options);
+    earlierFolderOf(name.path);
+    return name;
+  } catch (error) {
+    name.release();
+    throw error;
+  }
 }
 
 /**

@@ -1,6 +1,6 @@
 // Runs `azimuth drill all`: prints a row of the table as each scenario ends, then what was not tested and the problems,
 // and writes one report for all scenarios beside those of each. Ctrl-C ends the run with a report.
-import { basename, join, relative, resolve } from "node:path";
+import { basename, join, relative, resolve, sep } from "node:path";
 import { allHtml } from "@azimuth/drills/report/all/all-html.ts";
 import { allJson, allJunit, allSarif } from "@azimuth/drills/report/all/all-reports.ts";
 import type { AllResult } from "@azimuth/drills/judge/all/all-result.ts";
@@ -38,10 +38,10 @@ import { findServiceDrill, readScenario } from "./drill-files.ts";
 import { accept, findEarlier, problemFilterOf, readAccepted, type ProblemFilter } from "./earlier-problems.ts";
 import { ScenarioPublisher } from "./publish-scenarios.ts";
 import {
+  earlierReportsAt,
   exitCodes,
-  removeEarlierRuns,
   reportsFolder,
-  reserveReports,
+  withReports,
   writeFiles,
   writeHistory,
   writeReports,
@@ -84,9 +84,12 @@ export async function runAll(context: CommandContext, given: RunAll): Promise<nu
     return 0;
   }
   const plan = planAll(context, inMemory(await inComposeProject(context, given)));
-  reserveReports(plan.path, { hasRuns: true });
-  const replacement = (cluster: OpenedCluster) => runAndReport(context, cluster, plan);
-  return onSomeCluster(context, plan.drill, plan.command, (own) => runOnce(context, plan.drill, own, { replacement }));
+  return withReports(plan.path, { hasRuns: true }, (path) => {
+    const replacement = (cluster: OpenedCluster) => runAndReport(context, cluster, { ...plan, path });
+    return onSomeCluster(context, plan.drill, plan.command, (own) =>
+      runOnce(context, plan.drill, own, { replacement }),
+    );
+  });
 }
 
 /** Throws a CommandError. */
@@ -114,7 +117,9 @@ function planAll(context: CommandContext, command: RunAll): Plan {
 async function runAndReport(context: CommandContext, { deps, console }: OpenedCluster, plan: Plan): Promise<number> {
   const { command, drill, chosen, recheck, path, isAccepted, isKnown } = plan;
   const { print } = context;
-  if (command.only.length === 0) removeEarlierRuns(path);
+  const moveEarlier = earlierReportsAt(context, path);
+  // The reports of the other scenarios stay, and the list of problems does until there is a new one.
+  if (command.only.length === 0) moveEarlier(`${path}${sep}`);
   const [seed, began] = [command.seed ?? deps.random.integer(randomSeeds), deps.clock.wallNow()];
   const done: ScenarioResult[] = [];
   let [current, isInterrupted] = [undefined as RunningDrill | CallsRun | undefined, false];
@@ -128,10 +133,12 @@ async function runAndReport(context: CommandContext, { deps, console }: OpenedCl
     scenarios: [...done],
   });
   const saveHistory = (name: string, running: typeof current): void => {
+    moveEarlier(join(path, `${name}.`));
     // A large history takes long to write, and no signal is handled meanwhile.
     if (!isInterrupted) writeHistory(join(path, name), running?.historyLines?.() ?? []);
   };
   const save = (name: string, verdict: DrillVerdict, running: RunningDrill | undefined): void => {
+    moveEarlier(join(path, `${name}.`));
     writeReports(context, join(path, name), verdict);
     saveHistory(name, running);
   };
@@ -204,6 +211,7 @@ async function runAndReport(context: CommandContext, { deps, console }: OpenedCl
       { ...drill, seed },
       chosen,
     );
+    moveEarlier(`${path}.`);
     const all = report(context, plan, resultOf(!isInterrupted));
     await publisher.finish(all);
     return exitCodes[all.outcome];

@@ -1,13 +1,16 @@
-// Runs a drill with `variants` or `repeat`: each run on a temporary cluster of its own, one at a time, and then one
-// report that compares them. Ctrl-C ends the current run, and reports the finished ones without a winner.
-import { join } from "node:path";
+// Runs a drill with variants or repeats, one run at a time, and then writes one report that compares the runs with each
+// other and with a baseline. Ctrl-C ends the current run, and reports the finished ones without a winner.
+import { basename, dirname } from "node:path";
+import { checkBaseline } from "@azimuth/drills/judge/compare/baseline.ts";
+import type { VariantRuns } from "@azimuth/drills/judge/compare/variant-runs.ts";
+import { checkCases } from "@azimuth/drills/report/report-junit.ts";
+import type { JunitCase } from "@azimuth/problems/junit-xml.ts";
 import { compareVariants, type Comparison } from "@azimuth/drills/judge/compare/comparison.ts";
 import { comparisonJunit } from "@azimuth/drills/report/compare/comparison-junit.ts";
 import { summarizeRun, type RunSummary } from "@azimuth/drills/judge/compare/run-summary.ts";
 import {
   drillOfVariant,
   hasOwnCluster,
-  isComparison,
   repeatOf,
   sweepOf,
   variantsOf,
@@ -26,39 +29,29 @@ import { CommandError } from "../command-error.ts";
 import type { CommandContext } from "../context.ts";
 import { checking } from "../experiments/experiment-files.ts";
 import { answerLines, measuresTable } from "../experiments/results-text.ts";
-import { onSomeCluster } from "./choose-cluster.ts";
+import { projectSecrets } from "../project-secrets.ts";
 import { comparedResults, comparisonHtml } from "./comparison-report.ts";
 import { comparisonText } from "./comparison-text.ts";
-import { findDrill } from "./drill-files.ts";
-import {
-  exitCodes,
-  fileNameOf,
-  keepOtherReports,
-  reportsFolder,
-  reserveReports,
-  writeComparison,
-  writeFiles,
-} from "./report-files.ts";
-import { inComposeProject, runOnce, withCommandLine, type RunDrill } from "./run-drill.ts";
-import { runSweep, type SweepPoint } from "./run-sweep.ts";
+import type { MoveEarlier } from "./earlier-reports.ts";
+import { earlierReportsAt, exitCodes, fileNameOf, withReports, writeComparison, writeFiles } from "./report-files.ts";
+import { reportPathOf, withCommandLine, type RunDrill } from "./run-drill.ts";
+import { runSweep, type RealSweep, type SweepPoint } from "./run-sweep.ts";
+import { seriesName } from "./saved-runs.ts";
+
+export interface ComparisonPlan extends Pick<RealSweep, "options" | "shared"> {
+  /** The path of the reports without an extension, whose name the caller has taken. */
+  readonly path: string;
+  /** The runs of all drills in the baseline. */
+  readonly baseline?: readonly VariantRuns[] | undefined;
+}
 
 interface VariantPlan extends SweepPoint {
   readonly runs: RunSummary[];
+  readonly checks: (readonly JunitCase[])[];
 }
 
 /** A variant's folder has at most this many characters of its name. */
 const folderNameLengthMax = 40;
-
-/** Runs `azimuth drill run`, for a drill with or without variants. Returns the exit code. */
-export async function runDrillFile(context: CommandContext, given: RunDrill): Promise<number> {
-  const command = await inComposeProject(context, given);
-  const drill = findDrill(context.invocation.folder, command.file, command);
-  const options = { ...command.start?.options, singleProcess: true };
-  if (isComparison(drill)) return runComparison(context, drill, command, options);
-  checking(command.file, () => checkForRealCluster([drill]));
-  const chosen = withCommandLine(drill, command);
-  return onSomeCluster(context, chosen, command, (own) => runOnce(context, chosen, own));
-}
 
 /** Returns the exit code. `options` are those of the temporary clusters. */
 export async function runComparison(
@@ -67,32 +60,69 @@ export async function runComparison(
   command: RunDrill,
   options: ClusterOptions,
 ): Promise<number> {
-  const drills = variantsOf(drill).map((variant) => drillOfVariant(drill, variant));
-  const ignored = checking(command.file, () => checkForRealCluster(drills));
-  if ((command.where.data ?? command.where.console) !== undefined) {
+  checkComparison(drill, command, { isShared: false });
+  const { outcome } = await withReports(reportPathOf(context, drill, command), { hasRuns: true }, (path) =>
+    runAndCompare(context, drill, command, { path, options }),
+  );
+  return exitCodes[outcome];
+}
+
+/** Returns the drill of each variant. Throws a CommandError if one cannot run. */
+export function checkComparison(
+  drill: Drill,
+  command: RunDrill,
+  { isShared }: { isShared: boolean },
+): readonly Drill[] {
+  checking(command.file, () => checkForRealCluster(variantsOf(drill).map((each) => drillOfVariant(drill, each))));
+  if (!isShared && (command.where.data ?? command.where.console) !== undefined) {
     const feature = hasOwnCluster(drill) ? '"node: lose"' : "variants or repeats";
     const subject = `A drill with ${drill.cluster === undefined ? feature : '"cluster"'}`;
-    throw new CommandError(`${subject} runs on temporary clusters; omit --data and --console.`);
+    const remedy = drill.variants === undefined && !hasOwnCluster(drill) ? ", or give --repeat" : "";
+    throw new CommandError(`${subject} runs on temporary clusters; omit --data and --console${remedy}.`);
   }
+  return variantsOf(drill).map((variant) => drillToRun(drill, variant, command, isShared));
+}
+
+/** Runs a drill that `checkComparison` has accepted, and prints and writes its report. */
+export async function runAndCompare(
+  context: CommandContext,
+  drill: Drill,
+  command: RunDrill,
+  { path, baseline, ...place }: ComparisonPlan,
+): Promise<Comparison> {
+  const drills = variantsOf(drill).map((variant) => drillOfVariant(drill, variant));
+  const ignored = checkForRealCluster(drills);
   if (ignored !== undefined) context.warn(ignored);
-  const variants = variantsOf(drill).map((variant, position) => planVariant(drill, variant, position, command));
+  const variants = variantsOf(drill).map((variant, position): VariantPlan => ({
+    name: variant.name,
+    drill: drillToRun(drill, variant, command, place.shared !== undefined),
+    folder: `${basename(path)}/${position + 1}-${fileNameOf(variant.name).slice(0, folderNameLengthMax)}`,
+    runs: [],
+    checks: [],
+  }));
   const seed = command.seed ?? drill.seed ?? createRealRandom().integer(randomSeeds);
   const repeat = repeatOf(drill);
-  const reports = reportsFolder(context, command.reports);
-  const path = join(reports, fileNameOf(drill.name));
-  reserveReports(path, { hasRuns: true });
   const finished: AnyRun[] = [];
   const onRun = (run: AnyRun, verdict: DrillVerdict): void => {
     // The comparison lists the notes.
     finished.push({ ...run, notes: [] });
     variants[run.point]?.runs.push({ ...summarizeRun(verdict), report: run.report });
+    variants[run.point]?.checks.push(checkCases(verdict));
   };
-  const why = await runSweep(context, command, { points: variants, repeat, seed, reports, options, onRun });
+  let moveEarlier: MoveEarlier | undefined;
+  const onFirstReport = (): void => (moveEarlier ??= earlierReportsAt(context, path))();
+  const sweep = { ...place, points: variants, repeat, seed, reports: dirname(path), onRun, onFirstReport };
+  const why = await runSweep(context, command, { ...sweep, writesHistories: variants.length === 1 });
+  const seriesOf = (variant: string) => {
+    const name = projectSecrets(context).removeFrom(seriesName(drill.name, variant, variants.length));
+    return (baseline ?? []).filter((series) => series.name === name);
+  };
   const comparison = compareVariants({
     name: drill.name,
     description: [drill.description, ignored].filter(Boolean).join(" "),
     why,
     variants: variants.map(({ name, runs }) => ({ name, runs })),
+    baseline: baseline && variants.map((variant) => checkBaseline(variant, seriesOf(variant.name))),
   });
   const { points, ...varied } = sweepOf(drill);
   const experiment = {
@@ -106,14 +136,13 @@ export async function runComparison(
     points: points.map((point, position) => ({ ...point, cluster: drills[position]?.cluster })),
   };
   const measured = realResults(experiment, finished);
-  keepOtherReports(context, path, "real");
-  writeFiles(context, path, { csv: runsCsv(measured) });
+  onFirstReport();
+  const checks = variants.map((variant) => variant.checks);
+  writeFiles(context, path, { csv: runsCsv(measured), xml: comparisonJunit(comparison, checks, why) });
   const isListed = drill.measures !== undefined;
   const results = isListed ? measured : comparedResults(comparison, experiment);
   report(context, path, { comparison, results, isListed });
-  const outcomes = variants.flatMap(({ runs }) => runs.map(({ outcome }) => outcome));
-  if (why === undefined && outcomes.includes("failed")) return exitCodes.failed;
-  return why !== undefined || outcomes.includes("none") ? exitCodes.none : exitCodes.passed;
+  return comparison;
 }
 
 /** Prints and writes the answer as a simulation does, and then the ranking. `isListed` measures come from the file. */
@@ -126,7 +155,6 @@ function report(
   const table = isListed ? ["", measuresTable(results, context), "", spreadLegend(results), ...results.notes] : [];
   if (results.runs.length > 0) context.print([...answerLines(results, context), ...table, ""].join("\n"));
   context.print(comparisonText(comparison, context));
-  writeFiles(context, path, { xml: comparisonJunit(comparison) });
   const { answer, answerNote, variables, points } = results;
   const document = { ...comparison, ...(results.runs.length > 0 && { answer, answerNote, variables, points }) };
   const page = writeComparison(context, path, document, comparisonHtml(comparison, results));
@@ -134,7 +162,7 @@ function report(
 }
 
 /** The command line's application replaces that of the drill, but not that of a variant. */
-function planVariant(drill: Drill, variant: Variant, position: number, command: RunDrill): VariantPlan {
+function drillToRun(drill: Drill, variant: Variant, command: RunDrill, isShared: boolean): Drill {
   const { name, env } = variant;
   const run = (variant.load ?? variant.run) === undefined ? command.run : undefined;
   const own = withCommandLine(drillOfVariant(drill, variant), { ...command, run });
@@ -142,7 +170,7 @@ function planVariant(drill: Drill, variant: Variant, position: number, command: 
   if (own.service !== undefined && (variant.load ?? variant.run) !== undefined) {
     throw new CommandError(`${subject} has a service, so its command belongs in "service: { run: ... }".`);
   }
-  if ((own.load ?? own.run ?? own.service) === undefined) {
+  if (!isShared && (own.load ?? own.run ?? own.service) === undefined) {
     throw new CommandError(`${subject} has no traffic for its temporary cluster: give "load", "run" or -- PROGRAM.`);
   }
   if (own.service?.compose !== undefined && own.cluster !== undefined) {
@@ -160,6 +188,5 @@ function planVariant(drill: Drill, variant: Variant, position: number, command: 
   if (own.load !== undefined && env?.length && own.assertions.every(({ kind }) => kind !== "command")) {
     throw new CommandError(`${subject} has "env", which a built-in load ignores: give "run" or -- PROGRAM.`);
   }
-  const folder = `${position + 1}-${fileNameOf(name).slice(0, folderNameLengthMax)}`;
-  return { name, drill: own, folder: `${fileNameOf(drill.name)}/${folder}`, runs: [] };
+  return own;
 }

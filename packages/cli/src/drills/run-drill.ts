@@ -28,9 +28,9 @@ import { publishDrill, type ConsoleAddress } from "./publish-drill.ts";
 import {
   exitCodes,
   fileNameOf,
-  keepOtherReports,
+  keepEarlierReports,
   reportsFolder,
-  reserveReports,
+  withReports,
   writeFiles,
   writeHistory,
   writeReports,
@@ -96,11 +96,13 @@ export interface ObserveTraffic extends Pick<RunDrill, "reports" | "where"> {
 }
 
 /** What differs between a drill with a schedule and an observation. */
-interface Plan extends Pick<RunDrill, "reports" | "writesRequests" | "onRequests"> {
+interface Plan extends Pick<RunDrill, "writesRequests" | "onRequests"> {
+  /** The path of the reports without an extension, whose name this drill has taken. */
+  readonly path?: string;
   readonly drill: Drill;
   readonly options: DrillOptions;
   readonly interrupt: (running: RunningDrill) => void;
-  readonly report?: ((verdict: DrillVerdict) => void) | undefined;
+  readonly report?: ((verdict: DrillVerdict, historyLines: () => Iterable<string>) => void) | undefined;
   /** Whether the console shows nothing of it. */
   readonly isUnwatched?: boolean;
   /** Runs instead of the drill, with its commands and its service. Returns the exit code. */
@@ -135,7 +137,7 @@ export function programsOf({ setup, run, service }: Drill): readonly CommandLine
   );
 }
 
-/** Runs a drill, and returns the exit code. `given.report` replaces the printing and writing of its verdict. */
+/** Runs a drill, and returns the exit code. With `given.report` and no path, no verdict is printed or written. */
 export async function runOnce(
   outer: CommandContext,
   drill: Drill,
@@ -144,6 +146,20 @@ export async function runOnce(
 ): Promise<number> {
   const secrets = projectSecrets(outer, { drill, variables: command.env });
   const context = { ...outer, warn: (message: string) => outer.warn(secrets.removeFrom(message)) };
+  checkDrill(context, drill, command);
+  if (drill.service !== undefined && command.run !== undefined) {
+    context.warn(`The drill has a service, so ${commandText(command.run)} is not run.`);
+  }
+  if ((given.report ?? given.replacement ?? given.path) !== undefined)
+    return claimAndRun(context, drill, command, given);
+  return withReports(reportPathOf(context, drill, command), {}, (path) =>
+    claimAndRun(context, drill, command, { ...given, path }),
+  );
+}
+
+/** Throws a CommandError if the drill cannot run with this command line. */
+export function checkDrill(context: CommandContext, drill: Drill, command: Omit<RunDrill, "file">): void {
+  const secrets = projectSecrets(context, { drill, variables: command.env });
   if (drill.service?.compose !== undefined && (command.env ?? []).length > 0) {
     throw new CommandError(
       `A drill cannot change the variables of ${drill.service.compose}'s containers. Set them ` +
@@ -156,16 +172,24 @@ export async function runOnce(
       `${secrets.removeFrom(address)} must be in the "env" of the service that calls that address.`,
     );
   }
-  if (drill.service !== undefined && command.run !== undefined) {
-    context.warn(`The drill has a service, so ${commandText(command.run)} is not run.`);
-  }
   const { allowAws } = isolationOf(context, drill, command);
   for (const program of programsOf(drill)) checkProgram(context, program, allowAws);
-  if (given.report === undefined && given.replacement === undefined) {
-    reserveReports(join(reportsFolder(context, command.reports), fileNameOf(secrets.removeFrom(drill.name))));
-  }
+}
+
+/** Returns the path of a drill's reports, without an extension. */
+export function reportPathOf(context: CommandContext, drill: Drill, { reports }: Pick<RunDrill, "reports">): string {
+  return join(reportsFolder(context, reports), fileNameOf(projectSecrets(context, { drill }).removeFrom(drill.name)));
+}
+
+async function claimAndRun(
+  context: CommandContext,
+  drill: Drill,
+  command: Omit<RunDrill, "file">,
+  given: Partial<Plan>,
+): Promise<number> {
+  const secrets = projectSecrets(context);
   const { deps, console } = await openDeps(context, command);
-  projectSecrets(outer, {
+  projectSecrets(context, {
     keys: [deps.service.credentials.secretAccessKey],
     environment: { CONSOLE_URL: command.temporary?.controlUrl ?? console.url, CONSOLE_LOGIN: console.login },
   });
@@ -207,8 +231,8 @@ async function runOnCluster(
     print("\nEnding the drill and healing its faults.\n");
     void running.stop();
   };
-  const { reports, writesRequests, onRequests } = command;
-  const plan = { drill, options: {}, interrupt, reports, writesRequests, onRequests, ...given };
+  const { writesRequests, onRequests } = command;
+  const plan = { drill, options: {}, interrupt, writesRequests, onRequests, ...given };
   const runWith = (environment: Environment, own?: Pick<DrillDeps, "openDeployment">): Promise<number> => {
     const deps = { ...withCommands(opened.deps, { ...context, environment }), ...own };
     return plan.replacement?.({ ...opened, deps }) ?? runAndReport(context, { ...opened, deps }, plan);
@@ -285,16 +309,15 @@ async function runAndReport(context: CommandContext, { deps, console }: OpenedCl
   });
   const csv = plan.writesRequests && requestsCsv(history?.()?.observed?.requests ?? [], verdict.times.began);
   if (csv) plan.onRequests?.(csv);
-  if (plan.report === undefined) {
+  const { path } = plan;
+  if (path !== undefined) {
     print(verdictText(verdict, context));
-    const path = join(reportsFolder(context, plan.reports), fileNameOf(verdict.drill.name));
-    keepOtherReports(context, path, "real");
+    keepEarlierReports(context, path);
     print(`Report: ${invocation.shown(writeReports(context, path, verdict))}\n`);
     if (csv) writeFiles(context, path, { "requests.csv": csv });
     writeHistory(path, historyLines?.() ?? []);
-  } else {
-    plan.report(verdict);
   }
+  plan.report?.(verdict, () => historyLines?.() ?? []);
   await publishing;
   return exitCodes[verdict.outcome];
 }

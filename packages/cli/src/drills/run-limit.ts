@@ -1,6 +1,6 @@
 // Runs `azimuth drill limit`: bisects one number of a drill file, with each run on a temporary cluster of its own.
 // Ctrl-C ends the current run, and reports the finished ones.
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { isComparison, type Drill } from "@azimuth/drills/spec/drill.ts";
 import {
   concludeLimit,
@@ -37,9 +37,9 @@ import { textTable } from "../text-table.ts";
 import { findDrill } from "./drill-files.ts";
 import {
   fileNameOf,
+  keepEarlierReports,
   reportsFolder,
-  removeEarlierRuns,
-  reserveReports,
+  withReports,
   writeFiles,
   writeReports,
 } from "./report-files.ts";
@@ -70,10 +70,16 @@ export async function findLimit(context: CommandContext, given: FindLimit): Prom
   if ((drill.load ?? drill.run ?? drill.service) === undefined) {
     throw new CommandError(`The drill ${drill.name} has no traffic: give "service", "load", "run" or -- PROGRAM.`);
   }
+  const wanted = join(reportsFolder(context, command.reports), `${fileNameOf(drill.name)}-limit`);
+  return withReports(wanted, { hasRuns: true }, (path) => search(context, command, { drill, varied, path }));
+}
+
+async function search(
+  context: CommandContext,
+  command: FindLimit,
+  { drill, varied, path }: { drill: Drill; varied: VariedNumber; path: string },
+): Promise<number> {
   const seed = drill.seed ?? createRealRandom().integer(randomSeeds);
-  const name = `${fileNameOf(drill.name)}-limit`;
-  const path = join(reportsFolder(context, command.reports), name);
-  reserveReports(path, { hasRuns: true });
   const place =
     drill.service?.compose === undefined ? "with a temporary cluster for each run" : "on the Compose cluster";
   context.print(`Varying ${varied.name}, ${place}. Seed: ${seed}\n`);
@@ -84,19 +90,20 @@ export async function findLimit(context: CommandContext, given: FindLimit): Prom
       const value = nextValue(varied, runs, command.precision ?? precisionDefault);
       if (value === undefined) return true;
       const own = { ...drillWith(context, command, varied, value), seed };
-      const report = `${name}/run-${runs.length + 1}`;
+      const report = `${basename(path)}/run-${runs.length + 1}`;
       const verdict = await run(
         `${runs.length + 1}  ${varied.name} = ${valueText(varied, value)}`,
         own,
         (result) => resultTexts[limitRunOf(value, result, report).result],
       );
       if (verdict === undefined) return false;
-      if (runs.length === 0) removeEarlierRuns(path);
+      if (runs.length === 0) keepEarlierReports(context, path);
       writeReports(context, join(path, `run-${runs.length + 1}`), verdict);
       runs.push(limitRunOf(value, verdict, `${report}.html`));
     }
   });
   const limit = concludeLimit({ name: drill.name, varied, seed, runs }, isComplete);
+  if (runs.length === 0) keepEarlierReports(context, path);
   writeFiles(context, path, { html: limitHtml(limit), json: `${JSON.stringify(limit, undefined, 2)}\n` });
   context.print(`${limitText(limit, context)}Report: ${context.invocation.shown(`${path}.html`)}\n`);
   return exitCodes[limit.outcome];

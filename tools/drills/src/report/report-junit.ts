@@ -9,22 +9,10 @@ import { usersSections } from "./users/users-text.ts";
 import { summaryLines } from "./users/users-wording.ts";
 
 export function reportJunit(verdict: DrillVerdict): string {
-  const { drill, seed, assertions, guarantees, faults, outcome, why, times, application, regions, users } = verdict;
+  const { drill, seed, outcome, why, times, application, regions, users } = verdict;
   const cases: readonly JunitCase[] = [
     ...(outcome === "none" ? [{ name: "verdict", failure: why ?? "The drill has no verdict." }] : []),
-    ...assertions.map(({ name, result, actual }): JunitCase => ({
-      name,
-      failure: result === "failed" ? actual : undefined,
-      skipped: result === "untested" ? actual : undefined,
-    })),
-    ...faults
-      .filter(({ touched }) => touched === 0)
-      .map(({ fault }) => ({ name: fault, skipped: "affected no request" })),
-    ...guarantees.map(({ name, result, message }): JunitCase => ({
-      name,
-      failure: result === "violated" ? message : undefined,
-      skipped: result === "unknown" ? message : undefined,
-    })),
+    ...checkCases(verdict),
   ];
   const resilience = resilienceText(verdict.resilience).join(" ");
   const summary = summaryLines(verdict).map(({ label, text }) => `${label}: ${text}`);
@@ -58,4 +46,23 @@ export function reportJunit(verdict: DrillVerdict): string {
     output:
       (regions ?? users) === undefined ? application?.output : [...sections, application?.output ?? ""].join("\n\n"),
   });
+}
+
+/** Returns the tests of the assertions, the guarantees and the untested faults. */
+export function checkCases({ assertions, faults, guarantees }: DrillVerdict): readonly JunitCase[] {
+  return [
+    ...assertions.map(({ name, result, actual }): JunitCase => ({
+      name,
+      failure: result === "failed" ? actual : undefined,
+      skipped: result === "untested" ? actual : undefined,
+    })),
+    ...faults
+      .filter(({ touched }) => touched === 0)
+      .map(({ fault }) => ({ name: fault, skipped: "affected no request" })),
+    ...guarantees.map(({ name, result, message }): JunitCase => ({
+      name,
+      failure: result === "violated" ? message : undefined,
+      skipped: result === "unknown" ? message : undefined,
+    })),
+  ];
 }

@@ -59,14 +59,29 @@ const gapByMeasure: Partial<Record<MeasureName, number>> = {
   writeUnits: 10,
 };
 
+/**
+ * The runs of two nights do not alternate, so a change of the machine looks like a difference in every test. A job also
+ * compares many drills. Its gaps are therefore wider: this share of the lower value, and these absolute ones.
+ */
+const wideGapShare = 0.5;
+const wideGapByMeasure: Partial<Record<MeasureName, number>> = {
+  userFailedPercent: 1,
+  failedPercent: 1,
+  // A failover that only some runs have takes about a second.
+  userOutageMs: 1_500,
+  userRecoveryMs: 1_500,
+  outageMs: 1_500,
+  callRecoveryMs: 1_500,
+};
+
 /** Returns a function that tells whether one of the samples lies clearly below another. */
 export function differenceTest(
   name: MeasureName,
   samples: readonly Sample[],
 ): (lower: Sample, higher: Sample) => boolean {
-  const { unit, isShareOfRuns } = measureOf(name);
+  const { isShareOfRuns } = measureOf(name);
   const points = samples.map(valuesOf).filter(({ length }) => length > 0);
-  const scale = scaleOf(points.flat(), unit);
+  const scale = scaleOf(points.flat(), name);
   const degrees = degreesOf(points);
   const commonVariance = varianceOf(points.map((values) => values.map(scale)));
   return (lowerSample, higherSample) => {
@@ -90,14 +105,20 @@ export function differenceTest(
 
 /** Returns whether the gap between the central values is large enough to matter. It may still be chance. */
 export function isNotablyBelow(name: MeasureName, lower: Sample, higher: Sample): boolean {
-  const { unit, usesMean } = measureOf(name);
-  const [low, high] = [lower, higher].map(valuesOf).map((all) => (usesMean ? meanOf(all) : rangeOf(all)?.median));
+  const { unit } = measureOf(name);
+  const [low, high] = [centreOf(name, lower), centreOf(name, higher)];
   if (lower.isLowerBound || typeof low !== "number" || typeof high !== "number" || low >= high) return false;
   const gapMin = gapByMeasure[name];
   if (gapMin !== undefined) return high - low >= Math.max(gapMin, (unit === "ms" ? 0.25 : 0.1) * low);
   // An availability of 99.9% has a tenth of the failures of 99%.
   const base = unit === "percent" && high <= 100 ? Math.min(low, 100 - high) : low;
   return high - low >= gapShareByUnit[unit] * base;
+}
+
+/** Returns whether the gap is large enough to matter between samples that were taken at different times. */
+export function isWidelyBelow(name: MeasureName, lower: Sample, higher: Sample): boolean {
+  const [low, high] = [centreOf(name, lower) ?? 0, centreOf(name, higher) ?? 0];
+  return isNotablyBelow(name, lower, higher) && high - low >= Math.max(wideGapByMeasure[name] ?? 0, wideGapShare * low);
 }
 
 /** Returns whether the runs suggest a notable difference: they do not overlap, or enough seeds all agree. */
@@ -108,6 +129,10 @@ export function seemsBelow(name: MeasureName, lower: Sample, higher: Sample): bo
     (Math.max(...valuesOf(lower)) <= Math.min(...valuesOf(higher)) ||
       (pairs.length >= pairsMin && pairs.every(([low, high]) => low < high)))
   );
+}
+
+function centreOf(name: MeasureName, sample: Sample): number | null | undefined {
+  return measureOf(name).usesMean ? meanOf(valuesOf(sample)) : rangeOf(valuesOf(sample))?.median;
 }
 
 function valuesOf({ runs }: Sample): Values {
@@ -138,9 +163,13 @@ function pairedChance(gaps: Values): number {
   return Math.min(ofSigns, studentTail({ t, degrees: gaps.length - 1 }));
 }
 
-/** Times, sizes and counts scatter in proportion to their values, so their logarithms are compared. */
-function scaleOf(values: Values, unit: Unit): (value: number) => number {
-  if (unit === "percent") return (value) => value;
+/**
+ * Times, sizes and counts scatter in proportion to their values, so their logarithms are compared. A share of failures
+ * scatters less near 0 and 100%, which the arcsine of its square root evens out.
+ */
+function scaleOf(values: Values, name: MeasureName): (value: number) => number {
+  if (name === "failedPercent" || name === "userFailedPercent") return (value) => Math.asin(Math.sqrt(value / 100));
+  if (measureOf(name).unit === "percent") return (value) => value;
   const most = Math.max(0, ...values.filter(Number.isFinite)) || 1;
   const offset = values.includes(0) ? most / 10 : 0;
   return (value) => Math.log(Math.min(value, neverFactor * most) + offset);

@@ -21,6 +21,7 @@ export interface PlannedRun {
 }
 
 export const repeatDefault = 5;
+export const repeatMax = 50;
 
 export function planRuns({
   points,

@@ -13,7 +13,6 @@ interface Setting {
 }
 
 export const variantsMax = 8;
-export const repeatMax = 50;
 /** The limit for a file with random faults. */
 export const searchRepeatMax = 1_000;
 const variablesMax = 2;

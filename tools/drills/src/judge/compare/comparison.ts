@@ -2,14 +2,12 @@
 // A run without a verdict lacks evidence, so it is listed but not measured.
 import { listText } from "@azimuth/foundation/text/words.ts";
 import { differenceTest, runsMin, type Sample } from "@azimuth/runs/sweep/differences.ts";
-import { rangeOf, type Range } from "@azimuth/runs/sweep/ranges.ts";
+import type { Range } from "@azimuth/runs/sweep/ranges.ts";
+import type { DrillVerdict } from "../drill-verdict.ts";
+import type { BaselineCheck } from "./baseline.ts";
 import { rankedNames, ranking, type RankedName } from "./ranking.ts";
-import { conditions, type Condition, type RunSummary } from "./run-summary.ts";
-
-export interface VariantRuns {
-  readonly name: string;
-  readonly runs: readonly RunSummary[];
-}
+import { differingConditions, type Condition } from "./run-summary.ts";
+import { measuredRuns, outcomesText, rangeOfSample, sampleOfRuns, type VariantRuns } from "./variant-runs.ts";
 
 export interface ComparisonInput {
   readonly name: string;
@@ -17,12 +15,16 @@ export interface ComparisonInput {
   readonly variants: readonly VariantRuns[];
   /** The reason why there can be no winner, if the caller knows one. */
   readonly why?: string | undefined;
+  /** Present if the runs were compared with those of a baseline: a check for each variant. */
+  readonly baseline?: readonly BaselineCheck[] | undefined;
 }
 
 /** The result, which is also the JSON report. */
 export interface Comparison extends Omit<ComparisonInput, "why"> {
   readonly version: 1;
   readonly kind: "comparison";
+  /** The worst outcome of the runs and of the checks against a baseline. It does not depend on the winner. */
+  readonly outcome: DrillVerdict["outcome"];
   /** The name of the variant that beats every other. */
   readonly winner: string | null;
   /** The conclusion, in a sentence or two. */
@@ -46,9 +48,10 @@ interface Ranked extends VariantRuns {
   isBelow(name: RankedName, other: Ranked): boolean;
 }
 
-export function compareVariants({ name, description, variants, why }: ComparisonInput): Comparison {
+export function compareVariants(input: ComparisonInput): Comparison {
+  const { name, description, variants, why, baseline } = input;
   const runs = variants.flatMap((variant) => variant.runs);
-  const differences = conditions.filter((condition) => new Set(runs.map((run) => run.conditions[condition])).size > 1);
+  const differences = differingConditions(runs);
   // A drill with fewer assertions is not better for failing fewer.
   const ranked = rankedOf(variants, differences.includes("assertions"));
   const reason = why ?? whyUndecidable(ranked);
@@ -63,38 +66,35 @@ export function compareVariants({ name, description, variants, why }: Comparison
     kind: "comparison",
     name,
     description,
+    outcome: outcomeOf(input),
     winner: winner?.name ?? null,
     summary: reason ?? (winner === undefined ? describeTie(ranked) : describeWin(winner, ranked)),
     measures: rankedNames
       .filter((measure) => hasUsers || ranking[measure].role !== "users")
       .map((measure) => ({
         name: measure,
-        ranges: ranked.map(({ samples: { [measure]: own } }) =>
-          rangeOf(
-            own.runs.map(({ value }) => value),
-            own.isLowerBound,
-          ),
-        ),
+        ranges: ranked.map(({ samples }) => rangeOfSample(samples[measure])),
         winner: best((one, other) => advantagesOf(one, other).includes(measure))?.name ?? null,
       })),
     differences,
     notes: variants.flatMap(notesOf),
+    ...(baseline && { baseline }),
     variants,
   };
 }
 
-export function measuredRuns({ runs }: VariantRuns): readonly RunSummary[] {
-  return runs.filter(({ outcome }) => outcome !== "none");
+function outcomeOf({ variants, why, baseline = [] }: ComparisonInput): Comparison["outcome"] {
+  const outcomes = variants.flatMap(({ runs }) => runs.map(({ outcome }) => outcome));
+  if (why !== undefined && variants.length > 1) return "none";
+  if (outcomes.includes("failed") || baseline.some(({ result }) => result === "failed")) return "failed";
+  // A baseline that cannot be used is replaced by these runs. Too few of them would disable the check for ever.
+  const lacksRuns = baseline.length > 0 && variants.some(({ runs }) => runs.length < runsMin);
+  return why !== undefined || outcomes.includes("none") || lacksRuns ? "none" : "passed";
 }
 
 function rankedOf(variants: readonly VariantRuns[], omitsAssertions: boolean): readonly Ranked[] {
-  const sampleOf = (variant: VariantRuns, name: RankedName): Sample => {
-    const runs = omitsAssertions && name === "failedChecks" ? [] : measuredRuns(variant);
-    return {
-      runs: runs.flatMap(({ seed, values: { [name]: value } }) => (value === undefined ? [] : { seed, value })),
-      isLowerBound: runs.some(({ lowerBounds }) => lowerBounds.includes(name)),
-    };
-  };
+  const sampleOf = (variant: VariantRuns, name: RankedName): Sample =>
+    sampleOfRuns(omitsAssertions && name === "failedChecks" ? [] : measuredRuns(variant), name);
   const byName = <Value>(valueOf: (name: RankedName) => Value) =>
     Object.fromEntries(rankedNames.map((name) => [name, valueOf(name)])) as Record<RankedName, Value>;
   const tests = byName((name) =>
@@ -110,7 +110,7 @@ function rankedOf(variants: readonly VariantRuns[], omitsAssertions: boolean): r
 }
 
 function whyUndecidable(variants: readonly VariantRuns[]): string | undefined {
-  if (variants.length < 2) return "There is only one variant; `azimuth drill compare` sets this report beside another.";
+  if (variants.length < 2) return `Runs: ${outcomesText(variants[0] ?? { runs: [] })}.`;
   const few = variants.find((variant) => measuredRuns(variant).length < runsMin);
   return (
     few &&

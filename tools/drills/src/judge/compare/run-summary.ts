@@ -13,8 +13,8 @@ export interface RunSummary
   readonly values: Readonly<Partial<Record<RankedName, number>>>;
   /** The measurements that had not ended with the run, so that their true value is higher. */
   readonly lowerBounds: readonly RankedName[];
-  /** The parts of the drill that decide what was measured. */
-  readonly conditions: Readonly<Record<Condition, string>>;
+  /** The parts of the drill that decide what was measured. The comparisons of 0.8 lack `cluster`. */
+  readonly conditions: Readonly<Record<Exclude<Condition, "cluster">, string> & { cluster?: string }>;
   /** The title and the size of each group of findings. */
   readonly findings: readonly { readonly title: string; readonly count: number }[];
   /** The names of the failed assertions and violated guarantees. */
@@ -23,7 +23,16 @@ export interface RunSummary
   readonly report?: string | undefined;
 }
 
-export const conditions = ["application", "environment", "setup", "faults", "phases", "regions", "assertions"] as const;
+export const conditions = [
+  "application",
+  "environment",
+  "setup",
+  "faults",
+  "phases",
+  "regions",
+  "cluster",
+  "assertions",
+] as const;
 export type Condition = (typeof conditions)[number];
 
 /** With fewer calls, a single one can change even the p50 severalfold. */
@@ -60,6 +69,11 @@ export function summarizeRun(verdict: DrillVerdict): RunSummary {
   };
 }
 
+/** Returns the conditions that are not the same in all runs. */
+export function differingConditions(runs: readonly RunSummary[]): readonly Condition[] {
+  return conditions.filter((name) => new Set(runs.flatMap((run) => run.conditions[name] ?? [])).size > 1);
+}
+
 function sampleNotes({ faults, stats }: DrillVerdict): readonly string[] {
   const { calls } = faults.length > 0 ? stats.during : stats.before;
   return calls < latencyCallsMin ? [`The latency is that of fewer than ${latencyCallsMin} calls.`] : [];
@@ -90,6 +104,7 @@ function conditionsOf({ drill, faults }: DrillVerdict): RunSummary["conditions"]
     faults: canonical([steps.map(({ atMs, fault }) => ({ atMs, fault: serializeFault(fault) })), outside]),
     phases: canonical({ steadyMs, recoveryMs }),
     regions: canonical({ regions, consistency, globalTables }),
+    cluster: canonical(drill.cluster ?? {}),
     assertions: canonical([assertions, ignored]),
   };
 }

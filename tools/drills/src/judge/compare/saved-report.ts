@@ -3,14 +3,18 @@
 import { isJson } from "@azimuth/harness/data/item.ts";
 import { deserializeDrill, type SerializedDrill } from "../../evidence/serialized-drill.ts";
 import type { DrillVerdict } from "../drill-verdict.ts";
-import type { VariantRuns } from "./comparison.ts";
 import { conditions, summarizeRun, type RunSummary } from "./run-summary.ts";
+import type { VariantRuns } from "./variant-runs.ts";
 
 export type SavedReport =
-  | { readonly kind: "run"; readonly run: RunSummary }
-  | { readonly kind: "comparison"; readonly variants: readonly VariantRuns[] }
-  /** `reason` completes a sentence that begins with the file's name. */
-  | { readonly kind: "invalid"; readonly reason: string };
+  | { readonly kind: "run"; readonly name: string; readonly run: RunSummary }
+  /** `name` is that of the drill, and undefined if `drill compare` has made it of other reports. */
+  | { readonly kind: "comparison"; readonly name: string | undefined; readonly variants: readonly VariantRuns[] }
+  /** `reason` completes a sentence that begins with the file's name. With `isOther` it never was such a report. */
+  | { readonly kind: "invalid"; readonly reason: string; readonly isOther: boolean };
+
+/** The name of a comparison of saved reports. */
+export const savedComparisonName = "Comparison";
 
 /** A test of a value, a list of one shape, or an object with a shape for each member. */
 type Shape = ((value: unknown) => boolean) | readonly [Shape] | { readonly [member: string]: Shape };
@@ -49,7 +53,12 @@ const common = {
 
 const verdictShape: Shape = {
   ...common,
-  drill: { steps: [{}], assertions: [{}], ignore: (value) => value === undefined || !findMismatch(value, [{}], "") },
+  drill: {
+    name: isText,
+    steps: [{}],
+    assertions: [{}],
+    ignore: (value) => value === undefined || !findMismatch(value, [{}], ""),
+  },
   stats: {
     ...common.stats,
     before: latency,
@@ -76,35 +85,39 @@ const runShape: Shape = {
   ...common,
   values: (value) => isJson(value) && Object.values(value).every(isNumber),
   lowerBounds: [isText],
-  conditions: Object.fromEntries(conditions.map((name) => [name, isText])),
+  conditions: Object.fromEntries(conditions.map((name) => [name, name === "cluster" ? optional(isText) : isText])),
   findings: [{ title: isText }],
   failures: [isText],
 };
 
 export function readSavedReport(text: string): SavedReport {
-  const invalid = (reason: string): SavedReport => ({ kind: "invalid", reason });
+  const invalid = (reason: string, isOther = false): SavedReport => ({ kind: "invalid", reason, isOther });
   let report: unknown;
   try {
     report = JSON.parse(text);
   } catch {
-    return invalid("is not JSON; give the .json file among a drill's reports");
+    if (/^\s*\{\s*"version": \d+,\s*"(kind|drill|seed)"/.test(text)) return invalid("is damaged: it is not valid JSON");
+    return invalid("is not JSON; give the .json file among a drill's reports", true);
   }
   const isComparison = isJson(report) && report["kind"] === "comparison";
-  if (!isJson(report) || !(isComparison || "drill" in report)) return invalid("is not the report of a drill");
+  if (!isJson(report) || !(isComparison || ("drill" in report && "version" in report))) {
+    return invalid("is not the report of a drill", true);
+  }
   if (report["version"] !== 1) return invalid("has a format that this version of Azimuth cannot read");
-  const shape: Shape = isComparison ? { variants: [{ name: isText, runs: [runShape] }] } : verdictShape;
+  const shape: Shape = isComparison ? { name: isText, variants: [{ name: isText, runs: [runShape] }] } : verdictShape;
   const member = findMismatch(report, shape, "");
   if (member !== undefined) return invalid(`is damaged or older than commit fc38cde0: it has no valid ${member}`);
   if (!isComparison) {
     const drill = deserializeDrill(report["drill"] as SerializedDrill);
-    return { kind: "run", run: summarizeRun({ ...(report as unknown as DrillVerdict), drill }) };
+    return { kind: "run", name: drill.name, run: summarizeRun({ ...(report as unknown as DrillVerdict), drill }) };
   }
   // The links to the runs' own reports are valid only beside the saved file.
   const variants = (report["variants"] as readonly VariantRuns[]).map(({ name, runs }) => ({
     name,
     runs: runs.map((run) => ({ ...run, report: undefined })),
   }));
-  return { kind: "comparison", variants };
+  const isOfReports = report["name"] === savedComparisonName && !("points" in report);
+  return { kind: "comparison", name: isOfReports ? undefined : (report["name"] as string), variants };
 }
 
 /** Returns the path of the first member that does not have its shape. */

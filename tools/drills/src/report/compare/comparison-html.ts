@@ -4,21 +4,24 @@ import { escaped } from "@azimuth/harness/report/escape.ts";
 import { listHtml } from "@azimuth/harness/report/html-page.ts";
 import { timelineHtml } from "@azimuth/runs/report/timeline-html.ts";
 import type { Range } from "@azimuth/runs/sweep/ranges.ts";
-import type { ComparedMeasure, Comparison, VariantRuns } from "../../judge/compare/comparison.ts";
+import type { ComparedMeasure, Comparison } from "../../judge/compare/comparison.ts";
 import { rowLabelOf } from "../../judge/compare/ranking.ts";
 import type { RunSummary } from "../../judge/compare/run-summary.ts";
-import { differencesText, headlineText, legend, outcomesText, problemLines, rangeTexts } from "./comparison-wording.ts";
+import { outcomesText, rangeTexts, type VariantRuns } from "../../judge/compare/variant-runs.ts";
+import { baselineLines, differencesText, headlineText, legend, problemLines, toneOf } from "./comparison-wording.ts";
 
 /** The number of runs of each variant whose timelines are drawn. */
 const timelinesMax = 10;
 const outcomes = { passed: "passed", failed: "failed", none: "no verdict" } as const;
 
 export function rankingHtml(comparison: Comparison): string {
-  const { winner, summary, variants, notes } = comparison;
+  const { summary, variants, notes } = comparison;
   const [differences, problems] = [differencesText(comparison), variants.flatMap(problemLines)];
-  return `<section class="summary ${winner === null ? "none" : "passed"}">
+  return `<section class="summary ${toneOf(comparison)}">
 <h2><span class="outcome">${escaped(headlineText(comparison))}</span></h2>
-<p class="why">${escaped(summary)}</p>
+<p class="why">${escaped(summary)}</p>${baselineLines(comparison)
+    .map((line) => `\n<p class="why">${escaped(line)}</p>`)
+    .join("")}
 ${differences === undefined ? "" : `<p class="open">${escaped(differences)}</p>`}
 </section>
 <h2 id="measures">Ranked measures</h2>

@@ -1,37 +1,33 @@
 // The texts that the terminal and the HTML report of a comparison share.
 import { listText } from "@azimuth/foundation/text/words.ts";
-import type { Range } from "@azimuth/runs/sweep/ranges.ts";
-import { measuredRuns, type Comparison, type VariantRuns } from "../../judge/compare/comparison.ts";
-import { ranking, type RankedName } from "../../judge/compare/ranking.ts";
+import { runsMin } from "@azimuth/runs/sweep/differences.ts";
+import type { BaselineCheck } from "../../judge/compare/baseline.ts";
+import type { Comparison } from "../../judge/compare/comparison.ts";
+import { measuredRuns, type VariantRuns } from "../../judge/compare/variant-runs.ts";
 
 export const legend =
   "Each cell has the median and the range of the runs. Latency is that during the faults, or " +
   "without faults that of the steady state. > marks a time that had not ended with a run.";
 
-export function headlineText({ winner }: Comparison): string {
-  return winner === null ? "No winner" : `Winner: ${winner}`;
+export const outcomeWords = { passed: "passed", failed: "FAILED", none: "no verdict" } as const;
+export const baselineWords = { passed: "no regression", failed: "REGRESSION", untested: "cannot tell" } as const;
+
+/** A drill that is only repeated has no winner to find, so its headline is its outcome. */
+export function headlineText({ winner, variants, outcome }: Comparison): string {
+  if (variants.length < 2) return outcomeWords[outcome];
+  if (winner !== null) return `Winner: ${winner}`;
+  return variants.some((variant) => measuredRuns(variant).length < runsMin) ? "Cannot tell" : "No winner";
 }
 
-/** Returns the median and the range as texts. The range is "" if its ends look alike. */
-export function rangeTexts(name: RankedName, range: Range | null): readonly [median: string, range: string] {
-  if (range === null) return ["-", ""];
-  const { text } = ranking[name];
-  const mark = range.isLowerBound ? "> " : "";
-  const [min, max] = [text(range.min), text(range.max)];
-  return min === max ? [`${mark}${max}`, ""] : [text(range.median), `${min} to ${mark}${max}`];
+/** Returns the outcome whose colour the headline has. */
+export function toneOf({ winner, variants, outcome }: Comparison): Comparison["outcome"] {
+  return variants.length < 2 ? outcome : winner === null ? "none" : "passed";
 }
 
-/** Returns, for example, "4 passed, 1 no verdict". */
-export function outcomesText({ runs }: VariantRuns): string {
-  const words = { passed: "passed", failed: "failed", none: "no verdict" } as const;
-  return (
-    Object.entries(words)
-      .flatMap(([outcome, word]) => {
-        const { length } = runs.filter((run) => run.outcome === outcome);
-        return length === 0 ? [] : [`${length} ${word}`];
-      })
-      .join(", ") || "none"
-  );
+/** Returns a line for each check against a baseline. */
+export function baselineLines({ baseline = [], variants }: Comparison): readonly string[] {
+  const subject = ({ variant }: BaselineCheck): string => (variants.length > 1 ? `Baseline of ${variant}` : "Baseline");
+  return baseline.map((check) => `${subject(check)}: ${baselineWords[check.result]}. ${check.actual}`);
 }
 
 /** Names the conditions that differ, and each variant's variables if those do. */

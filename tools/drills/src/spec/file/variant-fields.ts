@@ -4,7 +4,8 @@ import { templateProblem } from "@azimuth/harness/environment/variable-templates
 import { readCluster } from "@azimuth/runs/cluster/cluster-settings.ts";
 import { DrillFileError, Fields, readCommandLine } from "@azimuth/runs/file/yaml-fields.ts";
 import { loadNamedIn } from "@azimuth/runs/loads/all-loads.ts";
-import { readVariants, repeatMax, searchRepeatMax, writtenText } from "@azimuth/runs/sweep/vary-fields.ts";
+import { repeatMax } from "@azimuth/runs/sweep/plan-runs.ts";
+import { readVariants, searchRepeatMax, writtenText } from "@azimuth/runs/sweep/vary-fields.ts";
 import { isMap, YAMLMap, type LineCounter } from "yaml";
 import type { Drill, Variant } from "../drill.ts";
 import type { Schedule } from "./node-step-fields.ts";

@@ -1,0 +1,91 @@
+// Checks the runs of a drill against those of an earlier night. A regression is a difference by the rule of every
+// comparison, with its wider gaps, in what users saw or in a result of the calls. Costs do not count, because a faster
+// application also consumes more. The check passes only if it could have failed.
+import { countText, listText } from "@azimuth/foundation/text/words.ts";
+import { differenceTest, isWidelyBelow, runsMin } from "@azimuth/runs/sweep/differences.ts";
+import { rankedNames, ranking, type RankedName } from "./ranking.ts";
+import { differingConditions, type RunSummary } from "./run-summary.ts";
+import { measuredRuns, rangeOfSample, rangeText, sampleOfRuns, type VariantRuns } from "./variant-runs.ts";
+
+export interface BaselineCheck {
+  readonly variant: string;
+  /** "failed" is a regression, and "untested" means that the runs cannot tell. */
+  readonly result: "passed" | "failed" | "untested";
+  /** The evidence or the reason, in sentences. */
+  readonly actual: string;
+}
+
+interface Change {
+  readonly kind: "worse" | "maybe worse" | "better" | "same" | "unmeasured";
+  /** A clause with the values of both sides. */
+  readonly text: string;
+}
+
+const checkedNames = rankedNames.filter((name) => ["users", "result"].includes(ranking[name].role));
+
+/** `candidates` are the baseline's series of the same name. Several drills can share one. */
+export function checkBaseline(own: VariantRuns, candidates: readonly VariantRuns[]): BaselineCheck {
+  const runs = measuredRuns(own);
+  const differences = (other: VariantRuns) => differingConditions([...runs, ...measuredRuns(other)]);
+  const [baseline] = candidates.toSorted((one, other) => differences(one).length - differences(other).length);
+  const conclude = (result: BaselineCheck["result"], ...sentences: readonly string[]): BaselineCheck => ({
+    variant: own.name,
+    result,
+    actual: [...sentences, ...omission("this job", own), ...omission("the baseline", baseline)].join(" "),
+  });
+  if (runs.length < runsMin) return conclude("untested", fewRunsText("this job", runs));
+  if (baseline === undefined) return conclude("untested", "The baseline has no report of this drill.");
+  const [earlier, changed] = [measuredRuns(baseline), differences(baseline)];
+  if (changed.length > 0) {
+    return conclude("untested", `The runs and those of the baseline differ in their ${listText(changed)}.`);
+  }
+  if (earlier.length < runsMin) return conclude("untested", fewRunsText("the baseline", earlier));
+  const changes = checkedNames.flatMap((name) => changeOf(name, earlier, runs) ?? []);
+  const ofKind = (...kinds: readonly Change["kind"][]) => changes.filter(({ kind }) => kinds.includes(kind));
+  const sentence = (kind: Change["kind"], start: string): readonly string[] =>
+    ofKind(kind).length === 0
+      ? []
+      : [
+          `${start}: ${ofKind(kind)
+            .map(({ text }) => text)
+            .join("; ")}.`,
+        ];
+  const compared = changes.length - ofKind("unmeasured").length;
+  const isOpen = compared === 0 || ofKind("maybe worse", "unmeasured").length > 0;
+  return conclude(
+    ofKind("worse").length > 0 ? "failed" : isOpen ? "untested" : "passed",
+    ...sentence("worse", "Worse"),
+    ...sentence("maybe worse", "Worse, but the runs vary too much to rule out chance"),
+    ...sentence("unmeasured", "Not comparable"),
+    ...sentence("better", "Better"),
+    `The check compared ${countText(compared, "measure")} of ${runs.length} runs with ${earlier.length} of the baseline.`,
+  );
+}
+
+/** Returns undefined for a measure that the drill does not have. */
+function changeOf(name: RankedName, earlier: readonly RunSummary[], runs: readonly RunSummary[]): Change | undefined {
+  const { measure, label } = ranking[name];
+  const [before, after] = [sampleOfRuns(earlier, name), sampleOfRuns(runs, name)];
+  if (before.runs.length + after.runs.length === 0) return undefined;
+  const text = `${label} from ${rangeText(name, rangeOfSample(before))} to ${rangeText(name, rangeOfSample(after))}`;
+  if (Math.min(before.runs.length, after.runs.length) < runsMin) {
+    return { kind: "unmeasured", text: `${label}, which fewer than ${runsMin} runs of one side have` };
+  }
+  const isBelow = differenceTest(measure, [before, after]);
+  if (isWidelyBelow(measure, before, after)) {
+    return { kind: isBelow(before, after) ? "worse" : "maybe worse", text };
+  }
+  if (isWidelyBelow(measure, after, before) && isBelow(after, before)) return { kind: "better", text };
+  // The true value of a lower bound may be any higher one.
+  const isOpen = after.isLowerBound || isWidelyBelow(measure, { ...before, isLowerBound: false }, after);
+  return { kind: isOpen ? "unmeasured" : "same", text };
+}
+
+function fewRunsText(side: string, runs: readonly RunSummary[]): string {
+  return `Each side needs ${runsMin} runs with a verdict (--repeat ${runsMin}), and ${side} has ${runs.length || "none"}.`;
+}
+
+function omission(side: string, series: VariantRuns | undefined): readonly string[] {
+  const count = series === undefined ? 0 : series.runs.length - measuredRuns(series).length;
+  return count === 0 ? [] : [`The check omits ${countText(count, "run")} of ${side} without a verdict.`];
+}

@@ -90,7 +90,7 @@ test("saved reports of fc38cde0 are compared, without a winner for single runs o
   for (const copy of ["a", "b", "c"]) cpSync(oldReport, at(`copies/${copy}.json`));
   const { status, output } = azimuth("drill", "compare", "copies", "changed.json");
   assert.equal(status, 0, output);
-  assert.match(output, /^The drills differ in their faults\.\nComparison: No winner\. .* copies has 1\./m);
+  assert.match(output, /^The drills differ in their faults\.\nComparison: Cannot tell\. .* copies has 1\./m);
   assert.match(output, /^calls' p99 latency +[\d.]+ m?s +[\d.]+ m?s$.*^write capacity units +- +-$/ms);
   assert.deepEqual(readdirSync(at("drill-reports")), [".azimuth", "comparison.html", "comparison.json"]);
 });

@@ -25,8 +25,11 @@ test("the saved reports give the summary of the run and the comparison that were
   const recorded = JSON.parse(read("comparison.json")) as Comparison;
   const [run, saved] = [readSavedReport(read("run.json")), readSavedReport(read("comparison.json"))];
   assert.ok(run.kind === "run" && saved.kind === "comparison");
-  assert.deepEqual(asJson(run.run), asJson({ ...recorded.variants[1]?.runs[0], report: undefined }));
+  // The condition `cluster` and the outcome of a comparison are newer than these reports.
+  const first = recorded.variants[1]?.runs[0];
+  const conditions = { ...first?.conditions, cluster: "{}" };
+  assert.deepEqual(asJson(run.run), asJson({ ...first, conditions, report: undefined }));
   const comparison = compareVariants({ ...recorded, variants: saved.variants });
-  assert.deepEqual(asJson({ ...comparison, variants: [] }), { ...recorded, variants: [] });
+  assert.deepEqual(asJson({ ...comparison, variants: [] }), { ...recorded, outcome: "passed", variants: [] });
   assert.match(comparisonHtml(comparison), /Calls per second/);
 });

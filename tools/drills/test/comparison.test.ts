@@ -186,7 +186,7 @@ test("the timelines of a comparison have the same axes", () => {
 
 test("a saved report is read back, and a damaged one names its member", () => {
   const saved = verdictJson(verdictOf(lostUpdate));
-  assert.deepEqual(readSavedReport(JSON.stringify(saved)), { kind: "run", run: sample });
+  assert.deepEqual(readSavedReport(JSON.stringify(saved)), { kind: "run", name: "test", run: sample });
   const reasonFor = (report: unknown): string => {
     const read = readSavedReport(JSON.stringify(report));
     return read.kind === "invalid" ? read.reason : read.kind;

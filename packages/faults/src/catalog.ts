@@ -1,5 +1,6 @@
 // The fault catalog: every kind of fault, declared once. The `Fault` type, validation, the command line, the reference
-// page, and the forms of the web console and the lab (the simulated cluster in a browser) are all derived from it.
+// page, the control API's schema, and the forms of the web console and the lab (the simulated cluster in a browser) are
+// all derived from it. Verdicts and traces know a fault by its properties (fault-properties.ts), not by its name.
 //
 // To add a kind, add an entry here and read it with `faults.of(kind)` where it takes effect. The host agent (the
 // supervisor of a machine's processes) and the simulator deliver every fault with `injectedBy: "target"` to the
@@ -109,6 +110,8 @@ const onNodeData = {
   injectedBy: "host-agent",
   defaultForMs: 0,
 } as const;
+const restartsNode = { affects: "all", outage: "shutdown" } as const;
+const delaysResponses = { delays: "responses" } as const;
 const anyItem = { ...filter, default: "a random one" } as const;
 
 export const faultCatalog = {
@@ -121,6 +124,10 @@ export const faultCatalog = {
     impact:
       "Partitions that the target led are unavailable until failover: for about 0.1 s after a crash, and for " +
       "about 0.6 s after a power loss.",
+    affects: "all",
+    delays: null,
+    outage: "crash",
+    duration: "required",
     parameters: {
       target,
       silent: {
@@ -137,6 +144,10 @@ export const faultCatalog = {
     title: "Pause",
     description: "Freezes the process (SIGSTOP). When it resumes, it continues with the state that it had.",
     impact: "Partitions that the target led are unavailable for up to about a second, until failover.",
+    affects: "all",
+    delays: null,
+    outage: "freeze",
+    duration: "required",
     example: { target: "node-1" },
     describe: (fault) => `${fault.target} is paused`,
   }),
@@ -145,6 +156,10 @@ export const faultCatalog = {
     title: "Graceful shutdown",
     description: "Shuts the process down gracefully (SIGTERM). A node transfers its leaderships first.",
     impact: "Requests are hardly delayed, because leadership moves before the node exits.",
+    affects: "all",
+    delays: null,
+    outage: "shutdown",
+    duration: "required",
     example: { target: "node-1" },
     describe: (fault) => `${fault.target} is stopped`,
   }),
@@ -153,6 +168,10 @@ export const faultCatalog = {
     title: "Restart",
     description: "Stops the process if it is running, and starts it again.",
     impact: "Requests are hardly delayed, because a node hands over its leaderships before it restarts.",
+    affects: "all",
+    delays: null,
+    outage: "shutdown",
+    duration: "none",
     defaultForMs: 0,
     example: { target: "az-2" },
     describe: (fault) => `${fault.target} is restarted`,
@@ -165,6 +184,10 @@ export const faultCatalog = {
     impact:
       "Partitions that the target led are unavailable for up to about a second, until failover. " +
       "If another node still reaches both sides, it relays their messages instead.",
+    affects: "all",
+    delays: null,
+    outage: "partition",
+    duration: "required",
     defaultForMs: null,
     parameters: {
       target,
@@ -186,6 +209,10 @@ export const faultCatalog = {
     impact:
       "Requests are slower for a few seconds, until leaders, reads and a zone's clients have left the " +
       "target. Writes stay slow if two of a partition's three replicas are affected.",
+    affects: "all",
+    delays: "network",
+    outage: null,
+    duration: "required",
     parameters: {
       target,
       from,
@@ -216,6 +243,10 @@ export const faultCatalog = {
       "A busy connection recovers within a few round trips. On a quiet one, some requests stall until its next " +
       "packet or a timeout of 0.2 s. Leaders and reads then leave the target, but the stalls " +
       "continue if two of a partition's three replicas are affected.",
+    affects: "all",
+    delays: "network",
+    outage: null,
+    duration: "required",
     parameters: {
       target,
       from,
@@ -238,6 +269,10 @@ export const faultCatalog = {
     impact:
       "No request fails. The load balancer of Compose or of a simulation uses the other routers if one is healthy, " +
       "and each leader moves as soon as that is safe.",
+    affects: "all",
+    delays: null,
+    outage: null,
+    duration: "required",
     parameters: { target },
     example: { target: "az-1" },
     describe: (fault) => `traffic is shifted away from ${fault.target}`,
@@ -248,6 +283,10 @@ export const faultCatalog = {
     category: "Network",
     description: "Turns off the masking of gray failures, as the start option --no-mask-gray-failures does.",
     impact: "A slow node or zone keeps its leaders and its traffic until it is shifted. Alerts still fire.",
+    affects: "impaired",
+    delays: null,
+    outage: null,
+    duration: "required",
     parameters: { target: optionalTarget },
     example: {},
     describe: (fault) => `gray failures are not masked${fault.target === undefined ? "" : ` by ${fault.target}`}`,
@@ -260,6 +299,10 @@ export const faultCatalog = {
     impact:
       "Writes are slower for a few seconds, until the leaders have left the target. They stay slow if two " +
       "of a partition's three replicas are affected.",
+    affects: "writes",
+    delays: "disk",
+    outage: null,
+    duration: "required",
     parameters: {
       target,
       ms: { ...duration, required: true, label: "Delay (ms)", help: "The delay of each sync.", suggested: 50 },
@@ -275,6 +318,10 @@ export const faultCatalog = {
     category: "Disks",
     description: "Makes the disk report that it has no free space.",
     impact: "Requests succeed while one replica's disk is full. With two, writes that add data fail.",
+    affects: "writes",
+    delays: null,
+    outage: null,
+    duration: "required",
     parameters: { target },
     example: { target: "node-1" },
     describe: (fault) => `the disk of ${fault.target} is full`,
@@ -285,6 +332,10 @@ export const faultCatalog = {
     category: "Disks",
     description: "Fails the next sync to disk. The node exits and is restarted.",
     impact: "At the node's next write, the partitions that it led fail over as after a crash.",
+    affects: "writes",
+    delays: null,
+    outage: "crash",
+    duration: "optional",
     parameters: { target },
     example: { target: "node-1" },
     describe: (fault) => `the next write to the disk of ${fault.target} fails`,
@@ -296,6 +347,10 @@ export const faultCatalog = {
       "Kills the node, and deletes its data. The node returns empty, at once or after the given duration, " +
       "and its replicas are rebuilt from the others.",
     impact: "Partitions fail over as after a crash. One that loses two of its three replicas is lost permanently.",
+    affects: "all",
+    delays: null,
+    outage: "crash",
+    duration: "optional",
     confirmation: "Delete all data of TARGET? This cannot be undone.",
     parameters: { target },
     example: { target: "az-2" },
@@ -308,6 +363,10 @@ export const faultCatalog = {
       "Damages one stored value, or one byte of a file. The damaged replicas are replaced when a " +
       "checksum or a scrub finds the damage; healing does not undo it.",
     impact: "A damaged file is never served. A changed value is served by its replica until the next scrub.",
+    affects: "reads",
+    delays: null,
+    outage: null,
+    duration: "none",
     parameters: {
       target,
       part: {
@@ -317,8 +376,16 @@ export const faultCatalog = {
         default: "value",
         choices: [
           { name: "value", help: "One attribute of an item changes, beneath valid checksums." },
-          { name: "log", help: "The node is restarted with one inverted byte in a segment of its log." },
-          { name: "database", help: "The node is restarted with one inverted byte in a RocksDB file." },
+          {
+            name: "log",
+            help: "The node is restarted with one inverted byte in a segment of its log.",
+            properties: restartsNode,
+          },
+          {
+            name: "database",
+            help: "The node is restarted with one inverted byte in a RocksDB file.",
+            properties: restartsNode,
+          },
         ],
       },
       table: { ...anyItem, label: "Table", help: "Change an item of this table." },
@@ -346,6 +413,10 @@ export const faultCatalog = {
     impact:
       "Items and stream records expire too early or too late. " +
       "From 5 minutes, a router rejects request signatures.",
+    affects: "all",
+    delays: null,
+    outage: null,
+    duration: "required",
     parameters: {
       target,
       ms: {
@@ -366,6 +437,10 @@ export const faultCatalog = {
     category: "Clocks",
     description: "Makes the wall clock run fast or slow. It is corrected when the fault ends.",
     impact: "The clock's offset grows, and has the same effects as a clock jump.",
+    affects: "all",
+    delays: null,
+    outage: null,
+    duration: "required",
     parameters: {
       target,
       percent: {
@@ -388,6 +463,10 @@ export const faultCatalog = {
     category: "Requests",
     description: "Makes routers delay or lose responses, return errors, or process batches only in part.",
     impact: "The selected requests get the chosen effect. Other requests are not affected.",
+    affects: "selected",
+    delays: null,
+    outage: null,
+    duration: "required",
     parameters: {
       target: optionalTarget,
       effect: {
@@ -396,7 +475,11 @@ export const faultCatalog = {
         label: "Effect",
         help: "What happens to a selected request.",
         choices: [
-          { name: "late", help: "The request is executed, and its response is delayed by `ms`." },
+          {
+            name: "late",
+            help: "The request is executed, and its response is delayed by `ms`.",
+            properties: delaysResponses,
+          },
           { name: "InternalServerError", help: "The request fails with this error and changes nothing." },
           { name: "ThrottlingException", help: "The request fails with this error and changes nothing." },
           {
@@ -430,6 +513,10 @@ export const faultCatalog = {
       "Makes the endpoint silent, unreachable or unavailable for applications, or damages its responses. " +
       "The console keeps working.",
     impact: "The selected requests hang, lose their connection, fail with HTTP 503, or get a slow or damaged response.",
+    affects: "selected",
+    delays: null,
+    outage: null,
+    duration: "required",
     parameters: {
       target: optionalTarget,
       effect: {
@@ -446,7 +533,11 @@ export const faultCatalog = {
           { name: "unavailable", help: "The request fails with HTTP 503 and changes nothing." },
           { name: "reset", help: "The request is executed, and the connection is reset halfway through the response." },
           { name: "stall", help: "The request is executed, and the response stops after its headers." },
-          { name: "trickle", help: "The request is executed, and the response's body arrives in pieces over `ms`." },
+          {
+            name: "trickle",
+            help: "The request is executed, and the response's body arrives in pieces over `ms`.",
+            properties: delaysResponses,
+          },
           { name: "wrong-crc32", help: "The request is executed, and the response has a wrong `x-amz-crc32` header." },
         ],
       },
@@ -480,6 +571,10 @@ export const faultCatalog = {
     category: "Requests",
     description: "Serves eventually consistent reads as a replica would that lags by one second.",
     impact: "Eventually consistent reads miss recent writes.",
+    affects: "eventual-reads",
+    delays: "visibility",
+    outage: null,
+    duration: "required",
     parameters: { target: optionalTarget },
     example: {},
     describe: () => "eventually consistent reads show the state of a second ago",
@@ -490,6 +585,10 @@ export const faultCatalog = {
     category: "Requests",
     description: "Delays the propagation of writes to global secondary indexes.",
     impact: "Queries of global secondary indexes miss recent writes.",
+    affects: "index-reads",
+    delays: "visibility",
+    outage: null,
+    duration: "required",
     parameters: {
       target: optionalTarget,
       ms: {
@@ -512,6 +611,10 @@ export const faultCatalog = {
     impact:
       "With eventual consistency, the replicas diverge. With strong consistency, writes and strongly " +
       "consistent reads fail in the region.",
+    affects: "global-tables",
+    delays: "replication",
+    outage: null,
+    duration: "required",
     parameters: replicationScope,
     example: { target: "us-west-2" },
     describe: (fault) => `${describeReplication(fault)} is paused`,
@@ -522,6 +625,10 @@ export const faultCatalog = {
     title: "Replication lag",
     description: "Delays the replication of global tables to and from a region.",
     impact: "Reads miss recent writes of other regions, and conflicting writes become more likely.",
+    affects: "global-tables",
+    delays: "replication",
+    outage: null,
+    duration: "required",
     parameters: {
       ...replicationScope,
       ms: { ...duration, required: true, label: "Lag (ms)", help: "The added lag.", suggested: 5_000 },
@@ -539,6 +646,11 @@ type Catalog = typeof faultCatalog;
 /** A kind with values for its parameters. */
 export type CatalogFault = {
   [Name in keyof Catalog]: Flat<{ readonly kind: Name } & ValuesOf<Catalog[Name]["parameters"]>>;
+}[keyof Catalog];
+
+/** The kinds that the target injects into its own I/O. The host agent and the simulator need code for each other one. */
+export type DeliveredKind = {
+  [Name in keyof Catalog]: Catalog[Name]["injectedBy"] extends "target" ? Name : never;
 }[keyof Catalog];
 
 export type CatalogEntry = FaultDefinition & { readonly name: string; readonly legacyName?: string };

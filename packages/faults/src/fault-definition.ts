@@ -8,6 +8,8 @@ export interface Choice {
   readonly name: string;
   readonly legacyName?: string;
   readonly help: string;
+  /** The properties that differ from those of the kind if this is chosen. */
+  readonly properties?: Partial<FaultProperties>;
 }
 
 export type ParameterType =
@@ -34,7 +36,39 @@ export type Parameter = ParameterType & {
 
 export type ParameterTable = Readonly<Record<string, Parameter>>;
 
-export interface FaultDefinition<Values = never, Declared extends ParameterTable = ParameterTable> {
+/** The requests that a fault can affect, by the name that the catalog uses. A drill needs one of them for a verdict. */
+export const affectedRequests = {
+  all: "all requests",
+  reads: "reads",
+  writes: "writes",
+  "eventual-reads": "eventually consistent reads",
+  "index-reads": "reads of a global index after a write to its table",
+  "global-tables": "writes and strongly consistent reads of global tables, and reads after such a write",
+  selected: "the requests that it selects",
+  impaired: "the requests that another fault affects",
+} as const;
+
+/** What verdicts, traces and the console need to know about a fault. fault-properties.ts answers their questions. */
+export interface FaultProperties {
+  readonly affects: keyof typeof affectedRequests;
+  /**
+   * What the fault slows down or holds back, or null. "disk" is the disk I/O of the requests in `affects`, and
+   * "visibility" is the time until a read in the same region sees a write.
+   */
+  readonly delays: "network" | "disk" | "responses" | "replication" | "visibility" | null;
+  /** How the fault makes a process unavailable, or null if it does not. Only a "shutdown" hands over its leaderships. */
+  readonly outage: "crash" | "freeze" | "shutdown" | "partition" | null;
+  /** Whether a drill's step needs `for`. A fault with "optional" can end by itself, and one with "none" is instant. */
+  readonly duration: "required" | "optional" | "none";
+}
+
+export type Injector = "host-agent" | "target";
+
+export interface FaultDefinition<
+  Values = never,
+  Declared extends ParameterTable = ParameterTable,
+  By extends Injector = Injector,
+> extends FaultProperties {
   readonly title: string;
   readonly category: "Processes" | "Network" | "Disks" | "Clocks" | "Requests" | "Replication";
   /** What the fault does, in full sentences. */
@@ -47,7 +81,7 @@ export interface FaultDefinition<Values = never, Declared extends ParameterTable
    * Either the host agent (the supervisor) signals the target process, or the target process injects the fault into its
    * own I/O.
    */
-  readonly injectedBy: "host-agent" | "target";
+  readonly injectedBy: By;
   /** The duration when `forMs` is omitted. Null means until a user ends (heals) the fault, and 0 no time. */
   readonly defaultForMs: number | null;
   /** The question that a person must answer before the fault is injected. TARGET stands for its target. */
@@ -67,9 +101,9 @@ export interface FaultDefinition<Values = never, Declared extends ParameterTable
 }
 
 /** Returns the definition with its literal types, and infers what `describe`, `identify` and `check` receive. */
-export function defineFault<const Declared extends ParameterTable>(
-  definition: FaultDefinition<ValuesOf<Declared>, Declared>,
-): FaultDefinition<never, Declared> {
+export function defineFault<const Declared extends ParameterTable, By extends Injector>(
+  definition: FaultDefinition<ValuesOf<Declared>, Declared, By>,
+): FaultDefinition<never, Declared, By> {
   return definition;
 }
 

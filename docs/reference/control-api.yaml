@@ -742,36 +742,31 @@ components:
       type: object
       required: [kind]
       properties:
-        kind:
-          enum: [kill, pause, stop, restart, cut, delay, loss, shift, pause-masking, slow-disk, full-disk, failed-sync,
-            wipe, corrupt, clock-jump, clock-drift, responses, endpoint, stale-reads, index-lag, pause-replication,
-            replication-lag]
-        target: { type: string, description: 'A process, a zone, or "leader of TABLE".' }
-        forMs: { type: number, description: The time after which the fault ends by itself. }
-        from: { type: string, description: The other side of a network fault. }
-        oneWay: { type: boolean }
-        silent: { type: boolean }
-        ms: { type: number, description: "The delay, offset or lag." }
-        jitterMs: { type: number }
-        percent: { type: number }
-        rampUpMs: { type: number, description: The time over which the strength rises from zero. }
-        rampDownMs: { type: number, description: The time over which the strength falls to zero. }
-        effect:
-          description: What happens to a request that a `responses` or `endpoint` fault selects. The members below select requests.
-          enum: [late, InternalServerError, ThrottlingException, ProvisionedThroughputExceededException, AccessDeniedException,
-            partial, lost, silent, no-new-connections, unavailable, reset, stall, trickle, wrong-crc32]
-        part: { enum: [value, log, database], description: What a `corrupt` fault damages. }
-        operation: { type: string }
-        table: { type: string }
-        key: { type: string, description: "The partition key's value: a string, a number in digits, or base64." }
-        sortKey: { type: string }
-        keyPrefix: { type: string, description: A prefix of the partition key's value. }
-        caller: { type: string, description: "An access key ID, or the name or ARN of an IAM user or role." }
-        shareOf: { enum: [requests, keys], description: What `percent` is a share of. }
-        nth: { type: integer, minimum: 1, description: "Selects only the nth matching call from now; 1 is the next." }
-        times: { type: integer, minimum: 1, description: "Selects this many calls, from the first or the nth." }
-        attempts: { type: integer, minimum: 1, description: Affects this many attempts of each selected call. }
-        seed: { $ref: "#/components/schemas/Seed" }
+        # `npm run docs` generates these members from packages/faults/src/catalog.ts.
+        kind: {enum: [kill, pause, stop, restart, cut, delay, loss, shift, pause-masking, slow-disk, full-disk, failed-sync, wipe, corrupt, clock-jump, clock-drift, responses, endpoint, stale-reads, index-lag, pause-replication, replication-lag]}
+        forMs: {type: number, description: The time after which the fault ends by itself.}
+        target: {type: string, description: 'A process, a zone, a region, or "leader of TABLE".'}
+        silent: {type: boolean, description: "Reset no connection, as in a power loss. Peers notice only by their timeouts."}
+        from: {type: string, description: The other side of a network or replication fault.}
+        oneWay: {type: boolean, description: Drop only the messages that the target sends.}
+        ms: {type: number, description: "The delay, offset or lag."}
+        jitterMs: {type: number}
+        rampUpMs: {type: number, description: The strength rises from zero over this time at the start.}
+        rampDownMs: {type: number, description: The strength falls to zero over this time at the end.}
+        percent: {type: number}
+        part: {enum: [value, log, database], description: What to damage.}
+        table: {type: string}
+        key: {type: string, description: "The partition key's value: a string, a number in digits, or base64."}
+        sortKey: {type: string}
+        effect: {enum: [late, InternalServerError, ThrottlingException, ProvisionedThroughputExceededException, AccessDeniedException, partial, lost, silent, no-new-connections, unavailable, reset, stall, trickle, wrong-crc32], description: What happens to a selected request.}
+        operation: {type: string, description: "Match only this operation, such as PutItem."}
+        keyPrefix: {type: string, description: Match only partition keys with this prefix.}
+        caller: {type: string, description: "Match only this caller: an access key ID, or the name or ARN of an IAM user or role."}
+        shareOf: {enum: [requests, keys], description: What `percent` is a share of.}
+        nth: {type: integer, minimum: 1, maximum: 1000000000, description: "Select only the nth matching call, counted from 1. An SDK's retries belong to their call."}
+        times: {type: integer, minimum: 1, maximum: 1000000000, description: "Select this many calls, from the first or the nth."}
+        attempts: {type: integer, minimum: 1, maximum: 1000000000, description: Affect this many attempts of each selected call.}
+        seed: {type: integer, minimum: 0, maximum: 4294967295, description: Make the selection by percent repeatable for the same sequence of requests.}
       examples:
         - { kind: kill, target: az-2 }
         - { kind: responses, effect: lost, operation: UpdateItem, table: Orders, key: order-17, nth: 1 }

@@ -2,7 +2,7 @@
 import { faultExample } from "@azimuth/cli/commands/fault.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
 import { catalogEntries, durationMsMax, ramp, requestSelection, type CatalogEntry } from "@azimuth/faults/catalog.ts";
-import type { Parameter } from "@azimuth/faults/fault-definition.ts";
+import { affectedRequests, type Parameter } from "@azimuth/faults/fault-definition.ts";
 import { code, page, shellBlock, table } from "./markdown.ts";
 
 type NamedParameter = readonly [string, Parameter];
@@ -22,12 +22,16 @@ export function faultsPage(): string {
       "`azimuth delay az-1 --ms 50 --jitter-ms 10`. `stop` and `restart` need the word `fault` before them, or they " +
       "[wait until they are safe](../guides/running.md#stop-or-restart-a-node).",
     "A target is a process (`node-2`, `router-1`), a zone (`az-2`), a region or `leader of TABLE`. Every " +
-      "fault but `restart` and `corrupt` takes a duration: `--for 30s` on the command line, `for` in a drill, " +
+      `fault but ${kindList(catalogEntries.filter(({ duration }) => duration === "none"))} takes a duration: ` +
+      "`--for 30s` on the command line, `for` in a drill, " +
       "`forMs` in JSON and in the library. The *impact* of a fault is what applications see.",
     table(["Kind", "Applies to", "Default duration"], overviewRows()),
     ...[...Map.groupBy(catalogEntries, defaultTargetOf)].flatMap(([target, entries]) =>
       target === undefined ? [] : [`Without a target, ${kindList(entries)} affect ${target}.`],
     ),
+    "A drill or a simulation has [no verdict](verdicts.md#the-parts-of-a-verdict) unless each of its faults meets a " +
+      "request that it can affect. A fault's `table` and `key` narrow these requests.",
+    table(["Kind", "Requests that it can affect"], affectedRows()),
     ...[...Map.groupBy(catalogEntries, ({ category }) => category)].flatMap(categoryBlocks),
     ...sharedGroups.flatMap(({ title, parameters }) => [`## ${title}`, ...parameterTables(Object.entries(parameters))]),
   ]);
@@ -42,6 +46,22 @@ function overviewRows(): readonly (readonly string[])[] {
   return [...Map.groupBy(catalogEntries, (entry) => cells(entry).join()).values()].map((entries) => [
     entries.map(kindLink).join(", "),
     ...cells(entries[0]!),
+  ]);
+}
+
+/** Returns one row for the kinds that affect the same requests. A choice that changes them has an entry of its own. */
+function affectedRows(): readonly (readonly string[])[] {
+  const cases = catalogEntries.flatMap((entry) => [
+    { affects: entry.affects, text: kindLink(entry) },
+    ...Object.values(entry.parameters)
+      .flatMap((parameter) => (parameter.type === "choice" ? parameter.choices : []))
+      .flatMap(({ name, properties: { affects } = {} }) =>
+        affects === undefined ? [] : [{ affects, text: `${kindLink(entry)} (${code(name)})` }],
+      ),
+  ]);
+  return [...Map.groupBy(cases, ({ affects }) => affects)].map(([affects, some]) => [
+    some.map(({ text }) => text).join(", "),
+    affectedRequests[affects],
   ]);
 }
 

@@ -7,6 +7,7 @@ import { root } from "../source-files.ts";
 import { alertRulesFile, runbookPage } from "./alert-files.ts";
 import { chartSchema } from "./chart-schema.ts";
 import { commandsPage } from "./commands-page.ts";
+import { controlApiFile, controlApiPath } from "./control-api-schema.ts";
 import { dashboardFile } from "./dashboard.ts";
 import { drillSchema } from "./drill-schema.ts";
 import { environmentPage, processVariablesPage } from "./environment-page.ts";
@@ -35,6 +36,7 @@ export function generatedPages(): ReadonlyMap<string, string> {
     .set("deploy/prometheus/alerts.yml", alertRulesFile())
     .set("deploy/helm/azimuth/alerts.yml", alertRulesFile("RELEASE_PODS"))
     .set("deploy/grafana/dashboards/cluster.json", dashboardFile())
+    .set(controlApiPath, controlApiFile())
     .set("drill.schema.json", drillSchema())
     .set(settingsSchemaPath, settingsSchema());
 }

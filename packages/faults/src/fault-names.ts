@@ -16,13 +16,13 @@ export function isEligible(kind: FaultKind, processKind: string): boolean {
 }
 
 /** Returns whether the fault lies between its target and other processes. */
-export function isNetworkFault(kind: FaultKind): boolean {
-  return "from" in definitionOf(kind).parameters && !isReplicationFault(kind);
+export function isNetworkFault(kind: string): boolean {
+  return findCatalogEntry(kind)?.parameters["from"] !== undefined && !isReplicationFault(kind);
 }
 
 /** Returns whether the fault's target and other side are regions. The routers of all regions get such a fault. */
-export function isReplicationFault(kind: FaultKind): boolean {
-  return definitionOf(kind).category === "Replication";
+export function isReplicationFault(kind: string): boolean {
+  return findCatalogEntry(kind)?.category === "Replication";
 }
 
 /**

@@ -44,7 +44,7 @@ export function keepsProcessDown(fault: AnyFault): boolean {
 }
 
 /** Returns whether the process exits as the fault begins, and so loses what it has in memory. */
-export function endsProcess(fault: AnyFault): boolean {
+export function terminatesProcess(fault: AnyFault): boolean {
   return stopsProcess(fault) && propertiesOf(fault).outage !== "freeze";
 }
 

@@ -34,7 +34,7 @@ export function faultForm(picture, { kinds, chosen, target, choose, inject }) {
   const advanced = fields(true);
   const isEndless = kind.defaultForMs === null;
   const isBrief = kind.defaultForMs === 0;
-  const isInstant = chosen === "restart" || chosen === "corrupt";
+  const isInstant = kind.duration === "none";
   const onsubmit = (/** @type {any} */ event) => {
     event.preventDefault();
     const fault = faultOf(event.target, kind);

@@ -1,5 +1,6 @@
 // The links from a service's load balancer to the instance of each zone, and their states. Nothing here changes the
 // page.
+import { networkKinds } from "./topology.js";
 
 /** @typedef {import("./picture.js").RegionPicture} Picture */
 /** @typedef {import("./topology.js").Link} Link */
@@ -34,7 +35,7 @@ export function serviceLinksOf({ zones, faults }) {
           state: stateByInstance[state] ?? "down",
           faults: faults.filter(
             ({ fault }) =>
-              /^(cut|delay|loss)$/.test(fault.kind) &&
+              networkKinds.includes(fault.kind) &&
               !("from" in fault) &&
               (fault.target === name || fault.target === own.name),
           ),

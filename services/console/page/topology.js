@@ -12,7 +12,8 @@
 
 /** The name of the side that consists of all routers. */
 export const routersName = "the routers";
-const networkKinds = ["cut", "delay", "loss"];
+/** The faults that lie on a link. The page cannot import the catalog, so a test compares the two. */
+export const networkKinds = ["cut", "delay", "loss"];
 
 /** @param {Pick<Picture, "zones" | "routers" | "faults">} picture @returns {Link[]} */
 export function linksOf({ zones, routers, faults }) {

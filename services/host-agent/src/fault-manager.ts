@@ -7,13 +7,14 @@
 // their true times, for the console's timeline, traces and verdicts. A fault on an instance of a service is only
 // listed, until it is healed or its time is up.
 import type { DeliveredFault } from "@azimuth/faults/active-faults.ts";
-import type { CurrentFault, Fault, FaultKind } from "@azimuth/faults/fault.ts";
+import { keepsProcessDown, propertiesOf } from "@azimuth/faults/fault-properties.ts";
+import type { CurrentFault, Fault } from "@azimuth/faults/fault.ts";
 import { describeFault, isReplicationFault, isResponseFault, nameOf } from "@azimuth/faults/fault-names.ts";
 import { rampOf } from "@azimuth/faults/ramp.ts";
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
-import type { EndedFault, Interruption, ProcessReport, ProcessState } from "@azimuth/operator/agent-commands.ts";
+import type { EndedFault, Interruption, ProcessReport } from "@azimuth/operator/agent-commands.ts";
 import type { FaultRequest } from "./read-fault-request.ts";
 
 export interface FaultManagerDeps {
@@ -55,13 +56,8 @@ interface Entry {
 export const deliveredFaultsMax = 100;
 const endedFaultsMax = 1_000;
 
-/** The state in which a process fault keeps its process. */
-const stateAfter: { readonly [Kind in FaultKind]?: ProcessState } = {
-  kill: "killed",
-  pause: "paused",
-  stop: "stopped",
-  wipe: "killed",
-};
+/** The state in which each outage that `keepsProcessDown` leaves its process. */
+const stateByOutage = { crash: "killed", freeze: "paused", shutdown: "stopped", partition: "running" } as const;
 
 export class FaultManager {
   readonly #deps: FaultManagerDeps;
@@ -80,8 +76,8 @@ export class FaultManager {
 
   canAccept(fault: Fault): boolean {
     this.#forgetEnded();
-    const delivered = [...this.#entries.values()].filter((entry) => !(entry.fault.kind in stateAfter));
-    return fault.kind in stateAfter || this.#entries.has(nameOf(fault)) || delivered.length < deliveredFaultsMax;
+    const delivered = [...this.#entries.values()].filter((entry) => !keepsProcessDown(entry.fault));
+    return keepsProcessDown(fault) || this.#entries.has(nameOf(fault)) || delivered.length < deliveredFaultsMax;
   }
 
   /** Resolves when the processes have been notified. `since` precedes any signal that they were sent. */
@@ -113,7 +109,7 @@ export class FaultManager {
           : { ms: leaseMs, expiry: clock.after(leaseMs, () => void this.end(id, "expired")) },
     });
     log.info("a fault begins", { fault: describeFault(fault), processes: names.join(" "), forMs });
-    if (!(fault.kind in stateAfter) && !isOfInstance) await this.#notify(names);
+    if (!keepsProcessDown(fault) && !isOfInstance) await this.#notify(names);
   }
 
   renewLeases(): void {
@@ -161,7 +157,7 @@ export class FaultManager {
     return [...this.#entries].flatMap(
       ([id, { fault, since, countId, endsAt, injections }]): readonly DeliveredFault[] => {
         const injection = injections.get(name);
-        if (injection === undefined || fault.kind in stateAfter) return [];
+        if (injection === undefined || keepsProcessDown(fault)) return [];
         const restMs = endsAt === null ? null : Math.max(0, endsAt - now);
         const peers = injection.peers === undefined ? {} : { peers: injection.peers };
         const isTimed = isResponseFault(fault) || rampOf(fault) !== undefined;
@@ -197,7 +193,7 @@ export class FaultManager {
     for (const entry of this.#entries.values()) {
       const { fault, injections } = entry;
       const injection = injections.get(name);
-      if (injection === undefined || fault.kind in stateAfter || isReplicationFault(fault.kind)) continue;
+      if (injection === undefined || keepsProcessDown(fault) || isReplicationFault(fault.kind)) continue;
       const isConcerned = from === undefined || injection.peers?.some((peer) => from.includes(peer)) === true;
       if (!isConcerned) continue;
       hasChanged = true;
@@ -241,9 +237,9 @@ export class FaultManager {
     this.#deps.log.info("a fault ends", { fault: describeFault(entry.fault) });
     if (entry.isOfInstance) return;
     const names = [...entry.injections.keys()];
-    if (!(entry.fault.kind in stateAfter)) return this.#notify(names);
+    if (!keepsProcessDown(entry.fault)) return this.#notify(names);
     const isHeldDown = (name: string): boolean =>
-      [...this.#entries.values()].some(({ fault, injections }) => fault.kind in stateAfter && injections.has(name));
+      [...this.#entries.values()].some(({ fault, injections }) => keepsProcessDown(fault) && injections.has(name));
     await Promise.all(names.filter((name) => !isHeldDown(name)).map((name) => this.#deps.revive(name)));
   }
 
@@ -271,7 +267,8 @@ export class FaultManager {
       if (isOfInstance) continue;
       for (const [name, { starts }] of injections) {
         const now = this.#deps.reportOf(name);
-        const state = stateAfter[fault.kind];
+        const { outage } = propertiesOf(fault);
+        const state = outage && keepsProcessDown(fault) ? stateByOutage[outage] : undefined;
         const hasFailed = fault.kind === "failed-sync" && now.starts !== starts;
         const isOver = state === undefined ? hasFailed : now.state !== state;
         if (isOver) injections.delete(name);

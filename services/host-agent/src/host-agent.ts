@@ -21,6 +21,7 @@
 //   POST /reload                                     reads the manifest again → { processes }: starts added processes,
 //                                                    stops removed ones, and leaves the others running
 //   POST /shutdown                                   stops everything and ends the agent
+import type { DeliveredKind } from "@azimuth/faults/catalog.ts";
 import type { Fault } from "@azimuth/faults/fault.ts";
 import { nameOf } from "@azimuth/faults/fault-names.ts";
 import { serializeRecord } from "@azimuth/faults/legacy-names.ts";
@@ -298,6 +299,7 @@ class Agent implements HostAgent {
     if (isSilent) await Promise.all(names.map((name) => this.#supervisor.powerOff(name)));
     else if (kind === "restart") await Promise.all(names.map((name) => this.#restartInTurn(name, keepsPorts)));
     else if (isProcessAction(kind)) await Promise.all(names.map((name) => this.#supervisor[kind](name)));
+    else kind satisfies DeliveredKind | DataFault["kind"];
     if (kind === "restart") {
       this.#manager.remember({ fault: request.fault, processes: names, since });
     } else {

@@ -101,7 +101,7 @@ function faultCommand(entry: CatalogEntry, prefix: string): CommandDefinition<Pr
   const [first = "", ...rest] = description.split(/(?<=\.) /);
   const forDefault =
     defaultForMs === null ? "until it is healed" : defaultForMs === 0 ? "at once" : durationText(defaultForMs);
-  const isInstant = name === "restart" || name === "corrupt";
+  const isInstant = entry.duration === "none";
   const forDescription = isInstant
     ? "Has no effect, because this fault has no duration"
     : `End the fault after this time, such as 30s (default: ${forDefault})`;

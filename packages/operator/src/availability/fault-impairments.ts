@@ -1,5 +1,6 @@
 // Finds the injected faults with which routers fail or delay requests. A probe cannot observe them: it would use up a
 // fault that counts calls, change a seeded selection, and miss a fault that is limited to a user's table.
+import { propertiesOf } from "@azimuth/faults/fault-properties.ts";
 import type { CurrentFault, Fault } from "@azimuth/faults/fault.ts";
 import { describeFault, isResponseFault } from "@azimuth/faults/fault-names.ts";
 import { namesKeys, withKeysHidden } from "@azimuth/faults/key-filter.ts";
@@ -8,7 +9,6 @@ import { failing, type Impairment } from "./impairment.ts";
 
 type RequestFault = Extract<Fault, { readonly kind: "responses" | "endpoint" }>;
 
-const delayingEffects = ["late", "trickle"];
 /** These spare open connections, or the clients that ignore checksums. */
 const selectiveEffects = ["no-new-connections", "wrong-crc32"];
 
@@ -30,7 +30,7 @@ export function faultImpairments(
     // The console's guest login reads this too.
     const cause = `a fault is active (${describeFault(withKeysHidden(fault))})`;
     if (effect === "partial") return [{ state: "delayed", effect: "some batches are processed only in part", cause }];
-    if (delayingEffects.includes(effect)) {
+    if (propertiesOf(fault).delays === "responses") {
       const isTotal = percent === 100 && matchesAll(fault) && routers.every((name) => processes.includes(name));
       return [{ state: "delayed", effect: `${isTotal ? "" : "some "}responses are delayed`, cause }];
     }

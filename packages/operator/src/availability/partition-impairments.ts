@@ -1,5 +1,6 @@
 // Finds the partitions that cannot serve requests: those without a quorum, without a leader that the routers reach, or
 // without a majority of working disks. Eventually consistent reads need only one replica, so they are named apart.
+import { delayMsOf, delaysDisk } from "@azimuth/faults/fault-properties.ts";
 import type { CurrentFault } from "@azimuth/faults/fault.ts";
 import { ledgerTableName } from "@azimuth/operations/transactions/transaction-ledger.ts";
 import type { PartitionView, RegionDetails } from "../cluster-status.ts";
@@ -28,10 +29,13 @@ export function partitionImpairments(evidence: PartitionEvidence): readonly Impa
   const wait = (effect: string, some: readonly PartitionView[], what: string): readonly Impairment[] =>
     some.length === 0 ? [] : [{ state: "delayed", effect, cause: `${whose(some)} ${what}` }];
   const dependingOn = (bad: readonly string[]) => used.filter((partition) => needsOneOf(partition, bad));
-  const slowerThan = (ms: number): readonly string[] =>
-    faults.flatMap((active) =>
-      active.fault.kind === "slow-disk" && active.fault.ms * strengthOf(active, at) >= ms ? active.processes : [],
-    );
+  const slowerThan = (ms: number, requests: "reads" | "writes" = "writes"): readonly string[] =>
+    faults
+      .filter(({ fault }) => delaysDisk(fault, requests))
+      .flatMap((active) =>
+        (delayMsOf(active.fault) ?? Infinity) * strengthOf(active, at) >= ms ? active.processes : [],
+      );
+  const readsSlowly = ({ leader }: PartitionView): boolean => slowerThan(1, "reads").includes(leader ?? "");
   const full = nodes.filter(({ isDiskFull }) => isDiskFull).map(({ name }) => name);
   const waiting = withoutReachableLeader({ ...evidence, partitions: used });
   const isControlDown = partitions.some(({ group, quorum }) => group === 0 && !quorum);
@@ -66,6 +70,7 @@ export function partitionImpairments(evidence: PartitionEvidence): readonly Impa
     ...(isControlDown ? [tablesCannotChange] : []),
     ...wait("requests wait", waiting, "no reachable leader"),
     ...wait("writes are slow", dependingOn(slowerThan(1)), "no quorum without a slow disk"),
+    ...wait("reads are slow", used.filter(readsSlowly), "a leader with a slow disk"),
   ];
 }
 

@@ -1,8 +1,9 @@
 // Describes a request's longest wait (critical-path.ts), and finds the injected faults that explain it.
+import { delayMsOf, delaysDisk, isOutage } from "@azimuth/faults/fault-properties.ts";
 import type { FaultPeriod } from "../fault-periods.ts";
 import type { CauseKind, TraceSpan } from "../trace-types.ts";
 import type { Wait } from "./critical-path.ts";
-import { outages, type RequestFaults } from "./request-faults.ts";
+import { having, type FaultTest, type RequestFaults } from "./request-faults.ts";
 import { describeAttempt, formatDuration, isFailedAttempt, isFailedOrParked } from "./wording.ts";
 
 export interface DescribedWait {
@@ -27,6 +28,9 @@ const waitPerLatencyMax = 20;
 /** A lower injected latency is well within the election timeout, so it does not cost a partition its leader. */
 const electionLatencyMsMin = 250;
 
+const freezes = having("outage", "freeze");
+export const slowsLog: FaultTest = (fault) => delaysDisk(fault, "writes");
+
 export function describeWait(wait: Wait, faults: RequestFaults): DescribedWait {
   const described = wait.isRetry ? describeRetries(wait, faults) : describeStep(wait, faults);
   // `wait.ms` may be the sum of many steps, of which each met the latency again.
@@ -35,9 +39,7 @@ export function describeWait(wait: Wait, faults: RequestFaults): DescribedWait {
 }
 
 function withoutLatencyBelow(ms: number, periods: readonly FaultPeriod[]): readonly FaultPeriod[] {
-  return periods.filter(({ fault }) =>
-    fault.kind === "delay" ? fault.ms + (fault.jitterMs ?? 0) >= ms : fault.kind !== "slow-disk" || fault.ms >= ms,
-  );
+  return periods.filter(({ fault }) => (delayMsOf(fault) ?? Infinity) >= ms);
 }
 
 function describeStep(wait: Wait, faults: RequestFaults): DescribedWait {
@@ -47,7 +49,7 @@ function describeStep(wait: Wait, faults: RequestFaults): DescribedWait {
   } = wait;
   const { node, follower, partition, replicas } = attributes;
   const time = formatDuration(wait.ms);
-  const stalls = (...processes: unknown[]) => faults.at(["pause"], processes);
+  const stalls = (...processes: unknown[]) => faults.at([freezes], processes);
   switch (name) {
     case "queue":
       return {
@@ -59,25 +61,25 @@ function describeStep(wait: Wait, faults: RequestFaults): DescribedWait {
       return {
         kind: "injected",
         text: `had its response delayed by ${time}`,
-        faults: faults.at(["responses"], [process]),
+        faults: faults.at([having("delays", "responses")], [process]),
       };
     case "journal":
       return {
         kind: "replication",
         text: `waited ${time} for the other regions of the global table`,
-        faults: faults.at(["pause-replication", "replication-lag", "pause"], [process]),
+        faults: faults.at([having("delays", "replication"), freezes], [process]),
       };
     case "log write":
       return {
         kind: "disk",
         text: `waited ${time} for ${process} to write its log to disk`,
-        faults: faults.at(["slow-disk", "pause"], [process]),
+        faults: faults.at([slowsLog, freezes], [process]),
       };
     case "follower ack":
       return {
         kind: "replication",
         text: `waited ${time} for ${follower} to acknowledge the log entry of ${process}`,
-        faults: [...faults.between([process], [follower]), ...faults.at(outages, [follower, process])],
+        faults: [...faults.between([process], [follower]), ...faults.at([isOutage], [follower, process])],
       };
     case "commit":
     case "read index": {
@@ -98,7 +100,9 @@ function describeStep(wait: Wait, faults: RequestFaults): DescribedWait {
     }
     default: {
       const activity = Object.hasOwn(activityByStep, name) ? `, ${activityByStep[name]}` : "";
-      return { kind: "processing", text: `spent ${time} in ${process}${activity}`, faults: stalls(process) };
+      const slowsStep: FaultTest = (fault) => name === "serve read" && delaysDisk(fault, "reads");
+      const found = faults.at([freezes, slowsStep], [process]);
+      return { kind: "processing", text: `spent ${time} in ${process}${activity}`, faults: found };
     }
   }
 }
@@ -114,22 +118,22 @@ function describeRetries({ span, children, ms }: Wait, faults: RequestFaults): D
   );
   const silent = failed.filter(({ attributes }) => ["timeout", "disconnected"].includes(String(attributes["result"])));
   const unreachable = ofAttempts("node", silent);
-  const ofSilent = [...faults.at(outages, unreachable), ...faults.between([span.process], unreachable)];
+  const ofSilent = [...faults.at([isOutage], unreachable), ...faults.between([span.process], unreachable)];
   const election = children.findLast(({ name }) => name === "election");
   if (election !== undefined) {
     const former = [election.attributes["previousLeader"]];
     const ofFormer = withoutLatencyBelow(electionLatencyMsMin, [
-      ...faults.at(outages, former),
+      ...faults.at([isOutage], former),
       ...faults.between(former, replicas),
     ]);
     return {
       kind: "election",
       text: `waited ${time} for an election in partition ${partition}`,
-      faults: ofFormer.length > 0 ? ofFormer : faults.at(outages, replicas),
+      faults: ofFormer.length > 0 ? ofFormer : faults.at([isOutage], replicas),
     };
   }
   const ofReplicas = withoutLatencyBelow(electionLatencyMsMin, [
-    ...faults.at([...outages, "slow-disk"], replicas),
+    ...faults.at([isOutage, slowsLog], replicas),
     ...faults.between(replicas, replicas),
   ]);
   if (failed.some(({ attributes }) => attributes["result"] === "not-leader" && !("leader" in attributes))) {
@@ -147,7 +151,7 @@ function describeRetries({ span, children, ms }: Wait, faults: RequestFaults): D
     other.end - other.start > one.end - one.start ? other : one,
   );
   const isFull = longest.attributes["result"] === "full";
-  const own = isFull ? faults.at(["full-disk"], replicas) : ofSilent;
+  const own = isFull ? faults.at([({ kind }) => kind === "full-disk"], replicas) : ofSilent;
   const count = failed.length === 1 ? "a failed attempt" : `${failed.length} failed attempts`;
   return {
     kind: "retry",

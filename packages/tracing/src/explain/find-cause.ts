@@ -1,10 +1,12 @@
 // Writes the one sentence that explains a request. It has up to two parts: the longest wait, if the request was slow,
 // retried or held up by a fault, and the outcome, if that was not a plain success. Every statement rests on the
 // request's record, its spans or the history of faults; where they do not show a cause, the sentence names none.
+import { isOutage } from "@azimuth/faults/fault-properties.ts";
+import type { Fault } from "@azimuth/faults/fault.ts";
 import type { CauseKind, LoggedRequest, StaleRead, TraceSpan } from "../trace-types.ts";
 import { longestWait } from "./critical-path.ts";
-import { describeWait, type DescribedWait } from "./describe-wait.ts";
-import { outages, type RequestFaults } from "./request-faults.ts";
+import { describeWait, slowsLog, type DescribedWait } from "./describe-wait.ts";
+import { having, type RequestFaults } from "./request-faults.ts";
 import { formatDuration } from "./wording.ts";
 
 /** The evidence about one request. */
@@ -51,21 +53,32 @@ function servedBy({ replicas }: LoggedRequest): string {
   return node === undefined ? "" : ` at ${node}, ${role === "leader" ? "the" : "a"} ${role} of partition ${partition}`;
 }
 
-/** What each fault that lets the request be executed does to its response. */
-const damageByEffect: Readonly<Record<string, string>> = {
+type Effect = Extract<Fault, { readonly effect: string }>["effect"];
+
+/** What each effect that lets the request be executed does to its response, and null for the others. */
+const damageByEffect: Readonly<Record<string, string | null>> = {
   lost: "dropped its response",
   reset: "dropped its response",
   stall: "sent only the headers of its response",
   trickle: "sent its response slowly",
   "wrong-crc32": "sent its response with a wrong CRC32",
-};
+  late: null,
+  partial: null,
+  silent: null,
+  "no-new-connections": null,
+  unavailable: null,
+  InternalServerError: null,
+  ThrottlingException: null,
+  ProvisionedThroughputExceededException: null,
+  AccessDeniedException: null,
+} satisfies Record<Effect, string | null>;
 
 function describeOutcome({ request, spans, faults, staleRead }: Findings): DescribedWait | undefined {
   const { router, error, status, fault: faultEffect, outcome } = request;
-  const injected = faults.at(["responses", "endpoint"], [router]);
+  const injected = faults.at([having("affects", "selected")], [router]);
   const plain = (kind: CauseKind, text: string): DescribedWait => ({ kind, text, faults: [] });
   if (faultEffect !== null && faultEffect !== "late") {
-    const damage = damageByEffect[faultEffect];
+    const damage = damageByEffect[faultEffect] ?? undefined;
     const text =
       damage !== undefined
         ? `${error === null ? "was executed" : `failed with ${error}`}, but ${router} ${damage}`
@@ -101,9 +114,7 @@ function describeOutcome({ request, spans, faults, staleRead }: Findings): Descr
   if (error !== null) {
     const message = String(spans[0]?.attributes["message"] ?? "").replace(/\.$/, "");
     const isAboutTime = /^Signature (expired|not yet current)/.test(message);
-    const jumps = faults
-      .at(["clock-jump"], [router])
-      .filter(({ fault }) => fault.kind === "clock-jump" && Math.abs(fault.ms) >= clockJumpMsMin);
+    const jumps = faults.at([(fault) => fault.kind === "clock-jump" && Math.abs(fault.ms) >= clockJumpMsMin], [router]);
     return {
       kind: outcome === "throttled" ? "throttled" : "error",
       text: `failed with ${error}${message && `: ${message}`}`,
@@ -138,7 +149,7 @@ function describeStaleRead(
       `${operation} ${write.requestId} (entry ${write.index}), which had completed ${formatDuration(ageMs)} earlier`,
     faults:
       read?.attributes["snapshot"] === true
-        ? faults.at(["stale-reads"], [spans[0]?.process])
-        : [...faults.between([replica], [write.leader]), ...faults.at([...outages, "slow-disk"], [replica])],
+        ? faults.at([having("delays", "visibility")], [spans[0]?.process])
+        : [...faults.between([replica], [write.leader]), ...faults.at([isOutage, slowsLog], [replica])],
   };
 }

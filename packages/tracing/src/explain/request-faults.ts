@@ -1,8 +1,10 @@
 // Selects the injected faults that can have affected a request: those of its router and of the replicas of its
 // partitions, at its time. A fault is named as a cause only if it is of a kind that explains the wait in question, and
 // was on the process or the link where the request waited.
-import type { FaultKind } from "@azimuth/faults/fault.ts";
+import type { FaultProperties } from "@azimuth/faults/fault-definition.ts";
+import type { Fault, FaultKind } from "@azimuth/faults/fault.ts";
 import { describeFault, isResponseFault, standardNameOf } from "@azimuth/faults/fault-names.ts";
+import { isOutage, propertiesOf } from "@azimuth/faults/fault-properties.ts";
 import type { FaultPeriod } from "../fault-periods.ts";
 import type { Trace, TraceFault } from "../trace-types.ts";
 
@@ -16,8 +18,13 @@ const pastByKind: { readonly [Kind in FaultKind]?: string } = {
   restart: "was restarted",
   wipe: "was wiped",
 };
-/** The kinds of fault that make a process unreachable. */
-export const outages: readonly FaultKind[] = ["kill", "pause", "stop", "restart", "failed-sync", "cut", "wipe"];
+
+/** Returns a test for the faults that have this value of a property, such as `having("delays", "disk")`. */
+export function having<Name extends keyof FaultProperties>(name: Name, value: FaultProperties[Name]): FaultTest {
+  return (fault) => propertiesOf(fault)[name] === value;
+}
+
+export type FaultTest = (fault: Fault) => boolean;
 
 export class RequestFaults {
   readonly #periods: readonly FaultPeriod[];
@@ -36,7 +43,7 @@ export class RequestFaults {
     const involved = new Set([request.router, staleRead?.write.leader, ...named, ...request.replicas.split(/[;,] /)]);
     const wasRetried = request.retries > 0 || spans.some(({ name, isError }) => name === "attempt" && isError);
     this.#periods = periods.filter(({ fault, process, peers, since, until }) => {
-      const lastsMs = wasRetried && outages.includes(fault.kind) ? aftermathMs : 0;
+      const lastsMs = wasRetried && isOutage(fault) ? aftermathMs : 0;
       if (since > request.ended || (until ?? Infinity) + lastsMs < request.began) return false;
       // A response fault affects only some requests, and the router records which.
       if (isResponseFault(fault) && fault.effect !== request.fault) return false;
@@ -60,10 +67,11 @@ export class RequestFaults {
     });
   }
 
-  /** Returns the faults of these kinds in any of the processes. */
-  at(kinds: readonly FaultKind[], processes: readonly unknown[]): readonly FaultPeriod[] {
+  /** Returns the faults in any of the processes that pass one of the tests. */
+  at(tests: readonly FaultTest[], processes: readonly unknown[]): readonly FaultPeriod[] {
     return this.#periods.filter(
-      ({ fault, process, peers }) => kinds.includes(fault.kind) && peers === undefined && processes.includes(process),
+      ({ fault, process, peers }) =>
+        tests.some((test) => test(fault)) && peers === undefined && processes.includes(process),
     );
   }
 

@@ -1,6 +1,7 @@
 // The causes among which a participant chooses, and the cause of each step of an incident. Hints, grades and the credit
 // for a mitigation all follow from a step's cause, so they need nothing from the author of a file.
-import type { Fault } from "@azimuth/faults/fault.ts";
+import type { Fault, FaultKind } from "@azimuth/faults/fault.ts";
+import { isResponseFault } from "@azimuth/faults/fault-names.ts";
 import type { AlertName } from "../signals/alert-rules.ts";
 import type { MitigationName } from "./mitigations.ts";
 
@@ -121,32 +122,30 @@ const causeByEffect: Readonly<Record<string, CauseName>> = {
   reset: "lost-responses",
 };
 
-/** The faults that have a cause, for an error message. */
-export const diagnosableFaults =
-  "kill, pause, cut in both directions, delay, loss, slow-disk, full-disk, " +
-  `or one of the effects ${Object.keys(causeByEffect).join(", ")}`;
+type CauseFinder<Kind> = (fault: Extract<Fault, { readonly kind: Kind }>) => CauseName | undefined;
 
-/** Returns undefined for a fault that the signals do not identify, or that healing does not undo. */
+/** The faults that the signals identify, and that healing undoes. An incident with any other is refused. */
+const causeByKind: { readonly [Kind in FaultKind]?: CauseFinder<Kind> } = {
+  kill: ({ silent }) => (silent === true ? "power-loss" : "dead"),
+  pause: () => "hung",
+  cut: ({ oneWay, from }) => (oneWay === true ? undefined : from === undefined ? "isolated" : "broken-link"),
+  delay: () => "slow-network",
+  loss: () => "packet-loss",
+  "slow-disk": () => "slow-disk",
+  "full-disk": () => "full-disk",
+  responses: ({ effect }) => causeByEffect[effect],
+  endpoint: ({ effect }) => causeByEffect[effect],
+};
+
+/** The faults that have a cause, for an error message. */
+export const diagnosableFaults = [
+  ...Object.keys(causeByKind)
+    .filter((kind) => !isResponseFault({ kind }))
+    .map((kind) => (kind === "cut" ? "cut in both directions" : kind)),
+  `or one of the effects ${Object.keys(causeByEffect).join(", ")}`,
+].join(", ");
+
+/** Returns undefined for a fault that an incident cannot have. */
 export function causeOf(fault: Fault): CauseName | undefined {
-  switch (fault.kind) {
-    case "kill":
-      return fault.silent === true ? "power-loss" : "dead";
-    case "pause":
-      return "hung";
-    case "cut":
-      if (fault.oneWay === true) return undefined;
-      return fault.from === undefined ? "isolated" : "broken-link";
-    case "delay":
-      return "slow-network";
-    case "loss":
-      return "packet-loss";
-    case "slow-disk":
-    case "full-disk":
-      return fault.kind;
-    case "responses":
-    case "endpoint":
-      return causeByEffect[fault.effect];
-    default:
-      return undefined;
-  }
+  return (causeByKind[fault.kind] as CauseFinder<FaultKind> | undefined)?.(fault);
 }

@@ -111,7 +111,7 @@ export function examineTraffic(
   const withExamples = (some: readonly Finding[]) =>
     regions?.addExamples(some, segments) ?? addExamples(some, segments);
   const isGlobal = (region: string | undefined, table: string): boolean => regional?.find(region, table) !== undefined;
-  const effects = { requests: records.filter(isOfApplication), tables, isGlobal, isScenario: drill.isScenario };
+  const effects = { requests: records.filter(isOfApplication), tables, faults, isGlobal, isScenario: drill.isScenario };
   return {
     findings: withExamples(evidence.findings),
     warnings: withExamples(evidence.warnings),

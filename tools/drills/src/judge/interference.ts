@@ -1,6 +1,7 @@
 // Finds what someone else has done to a drill: ended one of its faults early, injected another, or written to its
 // tables. The run is then not the experiment that the drill describes, so it cannot fail. It can pass only despite an
 // additional fault, or a reset that the user's own tests may have made.
+import { keepsProcessDown } from "@azimuth/faults/fault-properties.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
 import { consoleAgent, controlAgent, type RequestRecord } from "@azimuth/operator/request-record.ts";
 import { requestKindOf } from "@azimuth/runs/record/recorded-request.ts";
@@ -62,9 +63,10 @@ function weakens(fault: LoggedFault, step: LoggedFault): boolean {
   if (!isStep(step) || fault.began >= step.ended || fault.ended < step.began) return false;
   const { spec } = fault;
   if (spec.kind === "shift" && spec.target === step.spec.target) return true;
+  const isIsolation = spec.kind === "cut" && spec.from === undefined && fault.outside === undefined;
   const namesOf = ({ processes, instances = [] }: LoggedFault) => [...processes, ...instances];
   return (
-    ["shift", "kill", "stop", "pause"].includes(spec.kind) &&
+    (spec.kind === "shift" || keepsProcessDown(spec) || isIsolation) &&
     namesOf(step).length > 0 &&
     namesOf(step).every((name) => namesOf(fault).includes(name))
   );

@@ -1,5 +1,6 @@
 // The part of a drill's verdict that concerns the users of its service: the measurements, the assertions, and what the
 // records cannot show. judge/build-verdict.ts joins it with the part about DynamoDB calls.
+import { isNetworkFault } from "@azimuth/faults/fault-names.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import { failed } from "@azimuth/runs/measures/checked-assertion.ts";
@@ -174,7 +175,7 @@ function findBypass({
   const reason = fixedEndpointText({ isInCompose: drill.service?.compose !== undefined });
   return {
     untested: faults
-      .filter(({ spec, instances = [] }) => instances.length > 0 && /^(cut|delay|loss)$/.test(spec.kind))
+      .filter(({ spec, instances = [] }) => instances.length > 0 && isNetworkFault(spec.kind))
       .map(({ fault }) => `the fault "${fault}" did not reach the DynamoDB calls, because ${reason}`),
     notes: [`The DynamoDB calls are not known by zone, because ${reason}.`],
   };

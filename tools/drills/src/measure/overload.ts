@@ -2,6 +2,7 @@
 // without a fault, this process was stalled, or users waited while the CPUs were busy. The cluster shares this machine
 // with all other programs, so such failures say nothing about a service. Injected errors and a table's own capacity
 // limits do not count.
+import { isOutage, propertiesOf } from "@azimuth/faults/fault-properties.ts";
 import { injectedEffect } from "@azimuth/faults/legacy-names.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
@@ -301,12 +302,13 @@ function explainedSpansOf(fault: LoggedFault, all: readonly LoggedFault[]): read
 }
 
 function keepsQuorum(fault: LoggedFault, all: readonly LoggedFault[]): boolean {
-  return /^(kill|stop|pause|cut|shift|terminate)$/.test(fault.spec.kind) && isAloneInOneZone(fault, all);
+  const { spec } = fault;
+  return (isOutage(spec) || spec.kind === "shift" || spec.kind === "terminate") && isAloneInOneZone(fault, all);
 }
 
 /** The cluster moves its leaders away from a slow disk, but may not notice one while all its nodes wait for a CPU. */
 function slowsOneZone(fault: LoggedFault, all: readonly LoggedFault[]): boolean {
-  return fault.spec.kind === "slow-disk" && isAloneInOneZone(fault, all);
+  return propertiesOf(fault.spec).delays === "disk" && isAloneInOneZone(fault, all);
 }
 
 function isAloneInOneZone(fault: LoggedFault, all: readonly LoggedFault[]): boolean {

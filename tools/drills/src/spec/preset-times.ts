@@ -1,5 +1,6 @@
 // Fits a scenario to the `preset` of a load balancer. The scenarios' files are written for one that notices a failure
 // within seconds. With a slower one, their faults would end before any health check had an effect.
+import { isAbruptOutage } from "@azimuth/faults/fault-properties.ts";
 import { programsOf } from "@azimuth/zonal-service/programs.ts";
 import { balancerDefaults, removalMsOf, type BalancerSpec } from "@azimuth/zonal-service/spec.ts";
 import type { Drill, DrillStep } from "./drill.ts";
@@ -34,5 +35,5 @@ export function withPresetTimes(drill: Drill): Drill {
 function isOutage({ fault, replaces }: DrillStep): boolean {
   if (replaces === true) return false;
   if (fault.kind === "responses") return fault.effect === "InternalServerError";
-  return fault.kind === "endpoint" ? fault.effect === "silent" : /^(kill|pause|cut)$/.test(fault.kind);
+  return fault.kind === "endpoint" ? fault.effect === "silent" : isAbruptOutage(fault) && fault.forMs !== undefined;
 }

@@ -1,6 +1,6 @@
 // Divides a fault between the cluster and the instances of a service. Both get a zone's. Steps, the console's routes
 // and the faults that a drill polls all pass through here, so that a fault means the same everywhere.
-import { isResponseFault } from "@azimuth/faults/fault-names.ts";
+import { definitionOf, isResponseFault } from "@azimuth/faults/fault-names.ts";
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import { isRegionName } from "@azimuth/regions/region-names.ts";
 import { affects, isServiceFault, type InstanceFault } from "@azimuth/zonal-service/instances/conditions.ts";
@@ -50,6 +50,7 @@ export function splitFault(fault: InstanceFault, placements: readonly Placement[
   }
   if (isServiceFault(fault) || isOnlyOfInstances) return { onInstances: fault };
   if (placements.some((each) => affects(fault, each))) return { onCluster: fault, onInstances: fault };
-  const isOfMachine = instance !== undefined && /disk|sync|clock/.test(fault.kind);
+  const { category } = definitionOf(fault.kind);
+  const isOfMachine = instance !== undefined && (category === "Disks" || category === "Clocks");
   return { onCluster: fault, ...(isOfMachine && { note: `The fault ${fault.kind} does not reach ${instance.name}.` }) };
 }

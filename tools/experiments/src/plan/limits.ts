@@ -1,6 +1,7 @@
 // The limits of an experiment's size. A run executes every request and every heartbeat, and keeps its disks in memory,
 // so its time and memory follow from the file. The estimates are constants, and so the same on every machine.
 import { drillMsMax } from "@azimuth/drills/spec/file/drill-file.ts";
+import { isOutage, propertiesOf } from "@azimuth/faults/fault-properties.ts";
 import { parseTarget } from "@azimuth/faults/targets.ts";
 import { profileOf } from "@azimuth/runs/loads/all-loads.ts";
 import { rateAt } from "@azimuth/runs/loads/kv-distributions.ts";
@@ -118,8 +119,9 @@ function healingOf(point: Point): { readonly bytes: number; readonly ms: number 
   const lasting = faults
     .map(({ fault }) => fault)
     .filter(
-      ({ kind, forMs = 0 }) =>
-        kind === "wipe" || (["kill", "stop", "pause", "cut"].includes(kind) && forMs > failureTimeout),
+      (fault) =>
+        fault.kind === "wipe" ||
+        (isOutage(fault) && propertiesOf(fault).duration === "required" && (fault.forMs ?? 0) > failureTimeout),
     );
   const added = nodeCountOf(cluster, nodeSteps) - zones * nodesPerZone;
   const removed = [...lasting, ...nodeSteps.filter(({ change }) => change === "drain" || change === "lose")].reduce(

@@ -1,4 +1,5 @@
 // A snapshot of the recording at one point in time: what the page draws. picture-at.ts builds it in the worker.
+import { isNetworkFault } from "@azimuth/faults/fault-names.ts";
 import type { FaultState, Message, Note, PartitionState, Power, ReplicaState, Stop } from "../recording/recording.ts";
 import type { LabProcess } from "../run/processes.ts";
 import type { CallResult } from "../run/send-call.ts";
@@ -53,9 +54,12 @@ export const loadWindowMs = 2000;
 /** Returns the network faults between two processes. */
 export function faultsOnLink({ faults }: Picture, ends: readonly LabProcess[]): Picture["faults"] {
   return faults.filter(({ fault, names }) => {
-    if (fault.kind !== "cut" && fault.kind !== "delay" && fault.kind !== "loss") return false;
+    if (!isNetworkFault(fault.kind)) return false;
     const outside = ends.filter(({ name }) => !names.includes(name));
-    return outside.length === 1 && [undefined, outside[0]?.name, outside[0]?.zone].includes(fault.from);
+    return (
+      outside.length === 1 &&
+      [undefined, outside[0]?.name, outside[0]?.zone].includes("from" in fault ? fault.from : undefined)
+    );
   });
 }
 

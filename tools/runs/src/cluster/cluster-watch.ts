@@ -1,6 +1,7 @@
 // Records what happens to the partitions of a run's tables, in both engines. Elections and moves come from the nodes'
 // events, at their exact times. An engine samples quorums and missing replicas periodically, and at each step.
 import type { ClusterEvent } from "@azimuth/cluster/events/cluster-event.ts";
+import { isAbruptOutage, stopsProcess } from "@azimuth/faults/fault-properties.ts";
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import { parseTarget } from "@azimuth/faults/targets.ts";
 import type { PartitionEvents, PartitionHistory, RandomFailure, Sample } from "../record/run-record.ts";
@@ -18,9 +19,6 @@ interface LeaderChange {
 
 /** The control plane begins the next move within this time. */
 const movePauseMs = 5_000;
-/** The steps that stop a node at once, and those that let it hand over its partitions first. */
-const abruptStops: readonly string[] = ["kill", "pause", "wipe", "lose"];
-const orderlyStops: readonly string[] = ["stop", "restart"];
 
 export class ClusterWatch {
   readonly samples: Sample[] = [];
@@ -69,9 +67,11 @@ export class ClusterWatch {
    */
   noteAffected(at: number, nodes: readonly string[], step: FaultSpec | NodeChange): void {
     for (const partition of this.#ledBy(nodes)) this.#changes.push({ kind: "affected", at, partition });
-    const kind = "change" in step ? step.change : step.kind;
-    if (abruptStops.includes(kind)) this.#leaderless.noteStopped(at, nodes, this.groups);
-    if (parseTarget(step.target).kind !== "random" || ![...abruptStops, ...orderlyStops].includes(kind)) return;
+    const change = "change" in step ? step.change : undefined;
+    const isAbrupt = change === "lose" || (stopsProcess(step) && isAbruptOutage(step));
+    const isStop = isAbrupt || change === "stop" || change === "restart" || stopsProcess(step);
+    if (isAbrupt) this.#leaderless.noteStopped(at, nodes, this.groups);
+    if (parseTarget(step.target).kind !== "random" || !isStop) return;
     this.#randomFailures.push({
       nodes: this.#nodes.filter(({ isUp }) => isUp).map(({ name }) => name),
       count: nodes.length,

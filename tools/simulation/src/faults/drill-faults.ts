@@ -4,6 +4,8 @@
 // load do not exist here, so the leader of an unknown table is the node that leads most partitions.
 import { isCatalogFault, withStartTimes, type DrillStep } from "@azimuth/drills/spec/drill.ts";
 import { atTime, type DeliveredFault } from "@azimuth/faults/active-faults.ts";
+import type { DeliveredKind } from "@azimuth/faults/catalog.ts";
+import { isInstant } from "@azimuth/faults/fault-properties.ts";
 import type { Fault, FaultSpec } from "@azimuth/faults/fault.ts";
 import { isEligible, nameOf, standardNameOf } from "@azimuth/faults/fault-names.ts";
 import { needsSharedCount } from "@azimuth/faults/fault-selector.ts";
@@ -96,7 +98,7 @@ export class DrillFaults {
       ended?.();
     };
     this.#active.add(end);
-    const isBrief = fault.kind === "restart" || fault.kind === "corrupt" || (fault.kind === "wipe" && !forMs);
+    const isBrief = isInstant(fault) || (fault.kind === "wipe" && !forMs);
     if (isBrief) time.after(restartMs, end);
     else if (forMs !== undefined) time.after(forMs, end);
     return { names, end };
@@ -142,6 +144,7 @@ export class DrillFaults {
         return this.#holds.hold(`${name} ${fault.kind}`, set(by), set(0));
       }
       default: {
+        fault.kind satisfies DeliveredKind;
         const id = nameOf(fault);
         const isShared = needsSharedCount(fault) && selection.processes.length > 1;
         const count = isShared && { countId: `${this.counts.get(legacyKind(fault.kind))} ${period.since}` };

@@ -59,7 +59,7 @@ export const instanceFaultKinds: readonly string[] = [
   "loss",
   "shift",
   ...serviceFaultKinds,
-];
+] satisfies readonly InstanceFault["kind"][];
 
 export const killKinds: readonly string[] = ["kill", "wipe"];
 const refusalKinds: readonly string[] = ["refuse", "reboot"];

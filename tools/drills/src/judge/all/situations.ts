@@ -2,6 +2,7 @@
 // `calls` shows beforehand that it cannot.
 import { injectedEffect } from "@azimuth/faults/legacy-names.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
+import { requestKindOf } from "@azimuth/runs/record/recorded-request.ts";
 import type { UserRequest } from "@azimuth/zonal-service/evidence.ts";
 import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
 import { backendNamesOf } from "@azimuth/zonal-service/programs.ts";
@@ -11,7 +12,6 @@ import type { ServiceRecord } from "../../evidence/service-record.ts";
 import { wasApplied, type Call } from "../../evidence/traffic/calls.ts";
 import { wasResponseLost } from "../../evidence/traffic/injected-effects.ts";
 import { writing } from "../../evidence/traffic/traffic.ts";
-import { reading } from "../../measure/fault-effects.ts";
 import { findUntestedStart } from "../../measure/judge-starts.ts";
 import { durationOf } from "../../measure/raised-latency.ts";
 import { overlaps } from "../../measure/routes/impairments.ts";
@@ -132,10 +132,10 @@ function isAppliedWrite(record: RequestRecord): boolean {
 function hasReadAfterWrite(records: readonly RequestRecord[], { began, ended }: Timed): boolean {
   const written = new Set<string>();
   for (const record of records.filter((each) => overlaps(each, { began: began - staleMsMax, ended }))) {
-    const { operation, tables, keys } = record;
+    const { operation, tables, keys, input = "" } = record;
     const items = tables.flatMap((table) => keys.map((key) => `${table} ${key}`));
     const targets = operation.includes("GetItem") ? items : tables;
-    const isRead = reading.test(operation) || operation === "TransactGetItems";
+    const isRead = requestKindOf(operation, () => input) === "read";
     if (isRead && record.ended >= began && targets.some((each) => written.has(each))) return true;
     if (isAppliedWrite(record)) for (const each of [...tables, ...items]) written.add(each);
   }

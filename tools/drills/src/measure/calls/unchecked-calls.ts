@@ -1,5 +1,6 @@
 // A gap in a router's request log keeps all calls of that period from being checked (evidence/traffic/segments.ts).
 // This file shortens the gaps to what is really unknown, and finds a fault period that is still mostly unchecked.
+import { keepsProcessDown, terminatesProcess } from "@azimuth/faults/fault-properties.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { RelayedCall } from "@azimuth/zonal-service/evidence.ts";
 import { endsProcess } from "@azimuth/zonal-service/instances/conditions.ts";
@@ -19,7 +20,8 @@ export function narrowGaps(gaps: readonly Silence[], faults: readonly LoggedFaul
     const { injectedAt = Infinity, ended = 0 } =
       faults.find(
         (fault) =>
-          /^(kill|stop)$/.test(fault.spec.kind) &&
+          terminatesProcess(fault.spec) &&
+          keepsProcessDown(fault.spec) &&
           fault.processes.includes(gap.router ?? "") &&
           fault.began < gap.ended &&
           fault.ended > gap.began,

@@ -1,5 +1,6 @@
 // Finds the periods in which faults had stopped all routers of a region. Such a region records nothing, so the calls
 // that were sent to it are missing from the request log, and their failures must not go unnoticed.
+import { stopsRouters } from "@azimuth/faults/fault-properties.ts";
 import type { LoggedFault } from "../../evidence/logged-fault.ts";
 import { regionOfRouter, type RegionLayout } from "../../evidence/region-access.ts";
 import type { Silence } from "../../evidence/traffic/segments.ts";
@@ -7,7 +8,7 @@ import type { Silence } from "../../evidence/traffic/segments.ts";
 export type RegionOutage = Silence & { readonly region: string };
 
 export function findRegionOutages(faults: readonly LoggedFault[], layout: RegionLayout): readonly RegionOutage[] {
-  const stops = faults.filter(({ spec }) => /^(kill|stop|restart|pause)$/.test(spec.kind));
+  const stops = faults.filter(({ spec }) => stopsRouters(spec));
   return [...Map.groupBy(layout.routers, (router) => regionOfRouter(layout, router))].flatMap(([region, routers]) => {
     const outages: RegionOutage[] = [];
     for (const { began } of stops) {

@@ -1,5 +1,6 @@
 // Indexes what could explain a difference: the faults, the states of the instances, and their DynamoDB calls that
 // failed, were slow or were processed in part. A difference without any of these is not held against a service.
+import { propertiesOf } from "@azimuth/faults/fault-properties.ts";
 import { injectedEffect } from "@azimuth/faults/legacy-names.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { InstancePeriod, InstanceState, RelayedCall, ServiceCall } from "@azimuth/zonal-service/evidence.ts";
@@ -151,7 +152,7 @@ export class Impairments {
 /** Returns the periods in which a fault made reads stale. */
 export function staleSpansOf(faults: readonly LoggedFault[]): readonly Timed[] {
   return faults
-    .filter(({ spec }) => spec.kind === "stale-reads" || spec.kind === "index-lag")
+    .filter(({ spec }) => propertiesOf(spec).delays === "visibility")
     .map(({ began, until }) => ({ began, ended: until }));
 }
 

@@ -1,6 +1,7 @@
 // Corrects what a drill has planned and polled with the host agents' record of what happened: a step gets its true
 // duration, a polled fault its true times, and a fault that began and ended between two polls is added.
 import { describeFault } from "@azimuth/faults/fault-names.ts";
+import { isInstant } from "@azimuth/faults/fault-properties.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
 import type { EndedFault, Interruption } from "@azimuth/operator/agent-commands.ts";
 import { mergeEnded } from "@azimuth/operator/agents/merge-ended.ts";
@@ -74,7 +75,7 @@ function explains({ logged, ids }: OwnFault, id: string, { at, cause }: Interrup
     isDuring(at, logged) &&
     (kind === "command" ||
       (cause === "replaced" && ids.includes(id)) ||
-      (cause === "started" && (kind === "restart" || kind === "corrupt" || isRestartStep(logged))))
+      (cause === "started" && (isInstant(logged.spec) || isRestartStep(logged))))
   );
 }
 

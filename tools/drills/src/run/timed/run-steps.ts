@@ -2,6 +2,7 @@
 // the steady state and the recovery, and heals whatever remains.
 import { seedMax } from "@azimuth/faults/catalog.ts";
 import { isResponseFault, nameOf } from "@azimuth/faults/fault-names.ts";
+import { stopsRouters, terminatesProcess } from "@azimuth/faults/fault-properties.ts";
 import { rampOf } from "@azimuth/faults/ramp.ts";
 import type { RegionPlan } from "@azimuth/runs/loads/load-spec.ts";
 import type { ServiceClient } from "@azimuth/runs/loads/service-client.ts";
@@ -126,7 +127,7 @@ async function inject(context: StepContext, given: InstanceFault, step: DrillSte
   const replacing = step.replaces === true ? replaceContextOf(context) : undefined;
   const description = `${describeStepFault(fault)}${replacing ? " while instances start" : forMs === 0 ? "" : span}`;
   // A killed region loses the records that have not been read, and they show what had not been replicated.
-  if (context.plan.regions.includes(fault.target ?? "") && /^(kill|stop|restart)$/.test(fault.kind)) {
+  if (context.plan.regions.includes(fault.target ?? "") && stopsRouters(fault) && terminatesProcess(fault)) {
     await readLastRecords(context);
   }
   const held = onCluster && replacing ? { ...onCluster, forMs: forMs + replaceMsMax(replacing.service) } : onCluster;

@@ -2,6 +2,7 @@
 // docs/reference/drill-files.md describes the format; packages/faults defines the fields of a fault.
 import { seedMax } from "@azimuth/faults/catalog.ts";
 import { isResponseFault } from "@azimuth/faults/fault-names.ts";
+import { propertiesOf } from "@azimuth/faults/fault-properties.ts";
 import { findCatalogEntry } from "@azimuth/faults/legacy-names.ts";
 import { isSeed, parseFault } from "@azimuth/faults/parse-fault.ts";
 import { readCluster } from "@azimuth/runs/cluster/cluster-settings.ts";
@@ -203,7 +204,7 @@ function readFault(fields: Fields, forMs: number | undefined): StepFault {
     const furtherKinds = findCatalogEntry(kind) === undefined ? [...simulatedFaultKinds, ...serviceFaultKinds] : [];
     throw fields.error("fault", [withoutFullStop(parsed.message), ...furtherKinds].join(", "));
   }
-  if (forMs === undefined && !["restart", "failed-sync", "wipe", "corrupt"].includes(kind)) {
+  if (forMs === undefined && propertiesOf(parsed.spec).duration === "required") {
     throw fields.error("fault", `say how long the fault "${kind}" lasts, such as "for: 10s"`);
   }
   return parsed.spec;

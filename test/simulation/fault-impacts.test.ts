@@ -1,11 +1,17 @@
-// Each fault has the impact that the catalog states. Most statements are tested here in virtual time; for those that
-// need real processes or several regions, this file names the test.
+// Each fault has the impact and the properties that the catalog states. Most statements are tested here in virtual
+// time; for those that need real processes or several regions, this file names the test.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { faultCatalog } from "@azimuth/faults/catalog.ts";
+import { causeOf } from "@azimuth/console/incident/causes.ts";
+import { catalogEntries, faultCatalog } from "@azimuth/faults/catalog.ts";
+import type { Fault } from "@azimuth/faults/fault.ts";
+import { isReplicationFault } from "@azimuth/faults/fault-names.ts";
+import { randomClusterKinds, type RandomKind } from "@azimuth/runs/script/client-steps.ts";
 import { within } from "@azimuth/simulation/checks/within.ts";
-import { percentile, startFaultyCluster, type Sample } from "./faulty-cluster.ts";
+import { scenarios, type FaultKind } from "@azimuth/simulation/faults/fault-plan.ts";
+import { regionFaultKinds } from "@azimuth/simulation/regions/region-nemesis.ts";
+import { percentile, requestKinds, startFaultyCluster, type Sample } from "./faulty-cluster.ts";
 
 type Cluster = Awaited<ReturnType<typeof startFaultyCluster>>;
 type Check = (cluster: Cluster) => Promise<void>;
@@ -127,6 +133,77 @@ const checks: Record<keyof typeof faultCatalog, Check | Record<string, string>> 
   },
   "replication-lag": { "test/simulation/eventual-replication.test.ts": "replication-lag holds changes back" },
 };
+
+/**
+ * The other places that can have a fault, and that need a decision about each: its name in the simulator's own faults
+ * and in a random step, and whether an incident can have it. They draw from fixed lists, so that seeds keep their runs.
+ */
+const uses: Record<keyof typeof faultCatalog, readonly [NemesisKind | null, RandomKind | null, "incident" | null]> = {
+  kill: ["kill-node", "kill-node", "incident"],
+  pause: ["pause", "pause-node", "incident"],
+  stop: [null, null, null],
+  restart: ["rolling-restart", null, null],
+  cut: ["cut-node", "cut-zone", "incident"],
+  delay: ["delay", null, "incident"],
+  loss: ["loss", null, "incident"],
+  shift: [null, null, null],
+  "pause-masking": [null, null, null],
+  "slow-disk": ["slow-disk", "slow-disk", "incident"],
+  "full-disk": ["full-disk", null, "incident"],
+  "failed-sync": ["failed-sync", null, null],
+  wipe: ["lose-disk", null, null],
+  corrupt: ["corrupt-value", null, null],
+  "clock-jump": ["clock-jump", null, null],
+  "clock-drift": ["clock-drift", null, null],
+  responses: ["lost-responses", "errors", "incident"],
+  endpoint: [null, null, "incident"],
+  "stale-reads": [null, "stale-reads", null],
+  "index-lag": [null, null, null],
+  "pause-replication": ["pause-replication", null, null],
+  "replication-lag": ["replication-lag", null, null],
+};
+
+type NemesisKind = FaultKind | (typeof regionFaultKinds)[number];
+
+test("the simulator, random steps and incidents have the faults that are listed for them", () => {
+  const drawn: readonly string[] = [...Object.values(scenarios).flat(), ...regionFaultKinds];
+  for (const { name: kind, example, parameters } of catalogEntries) {
+    const [ofNemesis, ofRandomStep, ofIncident] = uses[kind as keyof typeof uses];
+    assert.ok(ofNemesis === null ? !drawn.includes(kind) : drawn.includes(ofNemesis), `${kind} in the simulator`);
+    assert.ok(ofRandomStep !== null || !randomClusterKinds.some((each) => each === kind), `${kind} in a random step`);
+    const { effect } = parameters;
+    const variants = effect?.type === "choice" ? effect.choices.map(({ name }) => ({ effect: name })) : [{}];
+    const hasCause = variants.some((variant) => causeOf({ kind, ...example, ...variant } as Fault) !== undefined);
+    assert.equal(hasCause, ofIncident !== null, `${kind} in an incident`);
+  }
+});
+
+// The replication faults need several regions, and the faults that select requests have a test for each effect.
+for (const entry of catalogEntries.filter(({ name, affects }) => !isReplicationFault(name) && affects !== "selected")) {
+  const { name: kind, example, affects, delays, outage, eligible } = entry;
+  test(`${kind} has the properties that it declares`, async () => {
+    const cluster = await startFaultyCluster(kind, { partitionsPerTable: 1 });
+    await cluster.load(1000);
+    const leader = cluster.leader()!;
+    const isOfNodes = eligible === "any" || eligible.includes("storage-node");
+    cluster.inject({ kind, ...example, target: isOfNodes ? leader : undefined, from: undefined });
+    const samples = await cluster.load(2000);
+    const isImpaired = (...kinds: readonly Sample["kind"][]): boolean =>
+      samples.some((sample) => kinds.includes(sample.kind) && (!sample.isOk || sample.ms > 30));
+    const hasLostLeadership = samples.some(
+      (sample) => sample.kind === "write" && sample.isOk && sample.node !== leader,
+    );
+    if (outage !== null && outage !== "shutdown") assert.ok(hasLostLeadership, "the leader stayed");
+    if (delays === "network" || delays === "disk") {
+      assert.ok(affects === "reads" ? isImpaired("strong read") : isImpaired("write"), "nothing was slow");
+    }
+    if (delays === null && outage === null) assert.ok(!isImpaired(...requestKinds));
+    if (affects !== "all" && outage === null) {
+      const spared = affects === "writes" ? "eventual read" : "write";
+      assert.ok(!isImpaired(spared), `a ${spared} was affected`);
+    }
+  });
+}
 
 for (const [kind, check] of Object.entries(checks)) {
   if (typeof check !== "function") continue;

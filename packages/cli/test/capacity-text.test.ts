@@ -28,7 +28,9 @@ test("a report says what was throttled, and what would have been", () => {
     { ...quiet, lastHour: { ...lastHour, over: { TableWriteKeyRangeThroughputExceeded: 512 } } },
     { ...quiet, index: "ByDate", lastHour: { ...lastHour, throttled: { IndexWriteProvisionedThroughputExceeded: 1 } } },
   ];
-  const partitions = [{ partition: 7, table: "Orders", readUnits: 1, writeUnits: 2, readsOver: 3, writesOver: 4 }];
+  const partitions = [
+    { partition: 7, table: "Orders", readUnits: 1, writeUnits: 2, refused: 0, readsOver: 3, writesOver: 4 },
+  ];
   const keys = [{ table: "Orders", key: '{"Id":{"S":"user-17"}}', requests: 1840, throttled: 512 }];
   assert.deepEqual(
     capacityText({ tables, keys, partitions, problems: ["node-2 is away."] })

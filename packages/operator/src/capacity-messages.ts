@@ -1,4 +1,4 @@
-// Describes what was throttled, or would have been, for the command line and the console.
+// Describes what was throttled, or would have been, for the command line, the console and verdicts.
 import { timesText } from "@azimuth/foundation/text/words.ts";
 import type { CapacityReport, Usage, TableOrIndexUsage, PartitionUsage } from "./capacity-report.ts";
 
@@ -15,6 +15,24 @@ export function capacityMessages({ tables, partitions, problems }: CapacityRepor
   if (tables.length === 0) return problems.length === 0 ? ["No table has been used yet."] : problems;
   const messages = [...tables.flatMap(tableMessages), ...partitions.flatMap(partitionMessages), ...problems];
   return messages.length === 0 ? ["Nothing was throttled, nor would it have been."] : messages;
+}
+
+/** The requests that exceeded a limit of a table or an index, and were served because it is not enforced. */
+export interface Excess {
+  readonly table: string;
+  readonly index?: string | undefined;
+  /** DynamoDB's throttling reason, such as TableWriteProvisionedThroughputExceeded. */
+  readonly reason: string;
+  readonly count: number;
+}
+
+export function unenforcedMessage(excess: Excess): string {
+  const { reason, count } = excess;
+  const access = /^(Table|Index)Read/.test(reason) ? "Reads" : "Writes";
+  return (
+    `${access} of ${usageName(excess)} would have been throttled at least ${timesText(count)}: ` +
+    `${meaningOf(reason)}. Its capacity was not enforced, as it is with --capacity enforce.`
+  );
 }
 
 export function usageName({ table, index }: Pick<TableOrIndexUsage, "table" | "index">): string {

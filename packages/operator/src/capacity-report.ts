@@ -45,6 +45,8 @@ export interface PartitionUsage {
   readonly writeUnits: number;
   readonly readsOver: number;
   readonly writesOver: number;
+  /** How many of those requests were throttled. */
+  readonly refused: number;
 }
 
 /** An item that received a large share of the requests that the routers have recorded. */
@@ -133,6 +135,7 @@ function usageOfReplica(group: unknown): readonly PartitionUsage[] {
       writeUnits: count("writeUnits"),
       readsOver: count("readsOver"),
       writesOver: count("writesOver"),
+      refused: count("refused"),
     },
   ];
 }
@@ -180,5 +183,6 @@ function addPartitions(left: PartitionUsage, right: PartitionUsage): PartitionUs
     writeUnits: left.writeUnits + right.writeUnits,
     readsOver: left.readsOver + right.readsOver,
     writesOver: left.writesOver + right.writesOver,
+    refused: left.refused + right.refused,
   };
 }

@@ -49,7 +49,7 @@ export const mutationsOfDrills: readonly Mutation[] = [
   {
     name: "drills: apply tolerances without naming them",
     file: `${source}/judge/build-verdict.ts`,
-    from: "...tolerances.applied.map(describeTolerance),",
+    from: "...applied.map(describeTolerance),",
     to: "",
     judgedBy: `${tests}/evidence.test.ts`,
     outOfSight,

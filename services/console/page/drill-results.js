@@ -22,7 +22,7 @@ const markByState = {
 
 /** Returns the headline, with the service's name. @param {Drill} drill @param {...(Node | null)} links */
 export function resultsHead({ id, outcome, results, hasReport }, ...links) {
-  const { service, headline, problems } = results;
+  const { service, headline, problems, capacity = [] } = results;
   const isBad = outcome === "failed" || problems.some(({ isAccepted }) => !isAccepted);
   const tone = isBad ? "bad" : outcome === "passed" ? "good" : outcome === "none" ? "warn" : "";
   return element(
@@ -32,6 +32,7 @@ export function resultsHead({ id, outcome, results, hasReport }, ...links) {
       "div",
       { role: "status" },
       element("h2", {}, service === "" ? null : `${service}: `, element("span", { class: tone }, headline)),
+      ...capacity.map((line) => element("p", { class: "warn" }, line)),
     ),
     ...links,
     hasReport ? element("a", { key: "report", href: `api/drills/report/${id}`, target: "_blank" }, "Report") : null,

@@ -9,6 +9,8 @@ export interface DrillResults {
   readonly service: string;
   /** For example "2 problems, and 1 accepted". */
   readonly headline: string;
+  /** A sentence for each limit of capacity that was exceeded, but not enforced. */
+  readonly capacity?: readonly string[];
   readonly problems: readonly ProblemView[];
   /** The number of further problems, which only the report has. */
   readonly omitted: number;
@@ -51,6 +53,7 @@ export function parseResults(results: unknown): DrillResults | undefined {
   if (headline === null) return undefined;
   return {
     headline,
+    capacity: listAt(results, "capacity").filter((line) => typeof line === "string"),
     service: stringAt(results, "service") ?? "",
     omitted: numberAt(results, "omitted") ?? 0,
     problems: listAt(results, "problems").map(parseProblem),

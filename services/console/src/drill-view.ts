@@ -1,5 +1,6 @@
 // A drill (a chaos experiment that ends with a verdict) as the page shows it. The console builds this view for its own
 // drills, and `azimuth drill run` builds and sends it for the drills of the command line.
+import { capacityLines } from "@azimuth/drills/report/report-wording.ts";
 import { lastEndMs, type Drill } from "@azimuth/drills/spec/drill.ts";
 import type { DrillPhase } from "@azimuth/drills/evidence/drill-events.ts";
 import { stageStates, stagesOf, type DrillProgress, type DrillStage } from "@azimuth/drills/run/timed/drill-stages.ts";
@@ -80,6 +81,7 @@ function resultsOf(verdict: DrillVerdict): DrillResults | undefined {
         headline: problemsHeadline(problems),
         problems: problems.map(problemViewOf),
         omitted: 0,
+        capacity: capacityLines(verdict),
         scenarios: [],
       };
 }

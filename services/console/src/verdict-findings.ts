@@ -8,7 +8,7 @@ import { durationText } from "@azimuth/harness/duration.ts";
 import { groupFindings } from "@azimuth/drills/measure/findings/group-findings.ts";
 import { phaseSentences } from "@azimuth/drills/report/phases-wording.ts";
 import { discardsHeadline, recoveryLines } from "@azimuth/drills/report/regions/regions-wording.ts";
-import { outageLines, recoveryText } from "@azimuth/drills/report/report-wording.ts";
+import { actualText, capacityLines, outageLines, recoveryText } from "@azimuth/drills/report/report-wording.ts";
 import { summaryLines } from "@azimuth/drills/report/users/users-wording.ts";
 import { resilienceText } from "@azimuth/drills/measure/resilience/resilience.ts";
 
@@ -34,20 +34,28 @@ export function findingsOf(verdict: DrillVerdict): readonly Finding[] {
     finding(tone === "good" || tone === "bad" ? tone : "plain", `${label}: ${text}`),
   );
   const reason = [...(why === null ? [] : [finding("plain", why)]), ...users];
-  if (calls === 0) return [...reason, finding("plain", "No application sent requests during the drill.")];
+  const hasUsers = (verdict.users?.requests ?? 0) > 0;
+  if (calls === 0 && !hasUsers) return [...reason, finding("plain", "No application sent requests during the drill.")];
   const longestMs = Math.max(...[before, during, after].map((each) => each.longestMs ?? 0));
   const groups = [findings, warnings].flatMap(groupFindings);
   const retries = `${retried} ${retried === 1 ? "was" : "were"} retried`;
   const longest = `, the slowest took ${durationText(longestMs)}`;
-  const hasTooManyFailures = assertions.some(({ name, result }) => result === "failed" && isAboutFailures.test(name));
-  const failedLabel = hasTooManyFailures ? "Failed: " : "";
+  const ofFailures = assertions.filter(({ name }) => isAboutFailures.test(name)).map(({ result }) => result);
+  const failedLabel = ofFailures.includes("failed") ? "Failed: " : "";
+  const withoutFailure =
+    calls === 0
+      ? finding("plain", "No DynamoDB call reached the cluster.")
+      : ofFailures.includes("untested")
+        ? finding("plain", `None of ${calls} recorded calls failed; ${retries}${longest}.`)
+        : finding("good", `None of ${calls} calls failed; ${retries}${longest}.`);
   return [
     ...reason,
     ...verdict.notes.filter((note) => note === endpointDownNote).map((note) => finding("bad", note)),
     ...machineNotes(verdict).map((note) => finding("plain", note)),
     failed === 0
-      ? finding("good", `None of ${calls} calls failed; ${retries}${longest}.`)
+      ? withoutFailure
       : finding("bad", `${failedLabel}${failed} of ${calls} calls failed after retries; ${retries}${longest}.`),
+    ...capacityLines(verdict).map((sentence) => finding("plain", sentence)),
     ...outageLines(verdict)
       .slice(0, 1)
       .map((sentence) => finding("plain", sentence)),
@@ -73,10 +81,10 @@ export function findingsOf(verdict: DrillVerdict): readonly Finding[] {
     ...assertions
       .filter(({ result }) => result !== "untested")
       .filter(({ name, result }) => (result === "passed" ? isAboutInvariants.test(name) : !isAboutFailures.test(name)))
-      .map(({ name, result, actual }) =>
+      .map((each) =>
         finding(
-          result === "passed" ? "good" : "bad",
-          `${result === "passed" ? "Passed" : "Failed"}: ${name}: ${actual}.`,
+          each.result === "passed" ? "good" : "bad",
+          `${each.result === "passed" ? "Passed" : "Failed"}: ${each.name}: ${actualText(each)}.`,
         ),
       ),
   ];

@@ -48,6 +48,7 @@ function verdictOf(
     steps: [],
     recoveryMs: 0,
     ignore,
+    isMeasurement: true,
     assertions: [{ kind: "errors", percentMax: 0 }, { kind: "findings", max: 0 }, ...bounds],
   };
   return collectHistory(

@@ -198,7 +198,7 @@ test("an outage is untested if all calls may have waited for a vanished router",
 });
 
 test("an observation without a fault has no verdict, and an earlier fault is not in it", async () => {
-  const { faults, why } = await run({ down: ["node-2"], from: -9_000, to: -5_000, options: { needsFault: true } });
+  const { faults, why } = await run({ down: ["node-2"], from: -9_000, to: -5_000 });
   assert.deepEqual([faults, why], [[], "No fault occurred while requests arrived."]);
 });
 

@@ -147,7 +147,7 @@ test("renaming tables, indexes and attributes changes no finding, guarantee or t
     race: ["error lost update 2", "held"],
     timestamps: ["timestamp", "held"],
     ownCondition: ["warning retry failed its own condition", "held"],
-    conflict: ["held"],
+    conflict: [],
     staleRead: ["warning stale read", "held"],
     duplicate: ["error stale read 3", "held"],
     sharedOwner: ["warning stale read", "held"],

@@ -2,8 +2,6 @@
 // verdict. The cluster is a mock whose router records one request every 100 ms.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { setImmediate as turn } from "node:timers/promises";
-import { isDeepStrictEqual } from "node:util";
 import type { CurrentFault, FaultSpec } from "@azimuth/faults/fault.ts";
 import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
 import { createRealRandom } from "@azimuth/foundation/real-random.ts";
@@ -12,182 +10,12 @@ import type { ProgramExit } from "@azimuth/harness/programs/program.ts";
 import { depsOfConsole } from "../src/run/cluster-deps.ts";
 import type { NodeChange } from "@azimuth/runs/cluster/node-steps.ts";
 import type { Drill } from "../src/spec/drill.ts";
-import type { DrillDeps } from "../src/run/drill-deps.ts";
 import { verdictText } from "../src/report/report-text.ts";
-import { startDrill, type DrillOptions } from "../src/run/timed/run-drill.ts";
+import { type DrillOptions } from "../src/run/timed/run-drill.ts";
 import { withSeed } from "../src/run/timed/run-steps.ts";
-import { key, request, start } from "./fixtures.ts";
+import { readingOf, tableReport } from "./capacity-readings.ts";
+import { cluster, drillOf, kill, metric, service, type MockOptions } from "./mock-cluster.ts";
 import { mockOperations, seenOperation, timelineOf } from "./mock-operations.ts";
-
-const kill = (target: string, forMs: number): FaultSpec => ({ kind: "kill", target, forMs });
-const drillOf = (...steps: Drill["steps"]): Drill => ({
-  name: "test",
-  description: "",
-  load: undefined,
-  steadyMs: 1_000,
-  recoveryMs: 2_000,
-  steps,
-  assertions: [{ kind: "errors", percentMax: 0 }],
-});
-
-const counting = {
-  ...key(),
-  UpdateExpression: "SET n = :n",
-  ExpressionAttributeValues: { ":n": { N: "1" } },
-};
-const service = {
-  endpoint: "http://cluster",
-  region: "us-east-1",
-  credentials: { accessKeyId: "a", secretAccessKey: "b" },
-};
-const replies: Readonly<Record<string, object>> = {
-  DescribeTable: {
-    Table: {
-      TableName: "Things",
-      AttributeDefinitions: [{ AttributeName: "id", AttributeType: "S" }],
-      KeySchema: [{ AttributeName: "id", KeyType: "HASH" }],
-    },
-  },
-  DescribeTimeToLive: { TimeToLiveDescription: {} },
-};
-
-const metric = (
-  MetricName: string,
-  dimensions: object = { TableName: "Things", Operation: "UpdateItem" },
-  Namespace = "AWS/DynamoDB",
-) => ({ Namespace, MetricName, Dimensions: Object.entries(dimensions).map(([Name, Value]) => ({ Name, Value })) });
-
-interface MockOptions {
-  readonly isUsed?: boolean;
-  /** The application makes no call after this time. */
-  readonly diesAt?: number;
-  /** From this time on, the client is gone before its response. */
-  readonly cutOffAt?: number;
-  /** From this time on, each call takes 300 ms. */
-  readonly slowAt?: number;
-  /** The CPUs are fully busy until this time. */
-  readonly busyUntil?: number;
-  readonly startApplication?: DrillDeps["startApplication"];
-  readonly runCommand?: DrillDeps["runCommand"];
-  readonly error?: string | null;
-  readonly injectionError?: string;
-  /** The processes that each fault affects. */
-  readonly processes?: readonly string[];
-  /** Whether the checker's own requests fail at this time. */
-  readonly failsAt?: (ms: number, operation: string) => boolean;
-  /** Whether the router fails to return its request log at this time. */
-  readonly isMuteAt?: (ms: number) => boolean;
-  /** Whether no router runs at this time, so that no request is recorded either. */
-  readonly isGoneAt?: (ms: number) => boolean;
-  /** The id of the router's run, which changes with a restart. */
-  readonly runAt?: (ms: number) => string;
-  /** The state of the cluster's only alarm, "errors", whose period is a minute; undefined once it is deleted. */
-  readonly alarmAt?: (ms: number) => string | undefined;
-  /** The metric that the alarm watches. Only the latency of UpdateItem on Things has data. */
-  readonly watched?: object;
-  readonly more?: Partial<DrillDeps>;
-}
-
-function cluster({
-  isUsed = true,
-  error = null,
-  injectionError = "",
-  failsAt = () => false,
-  isMuteAt = () => false,
-  isGoneAt = () => false,
-  runAt = () => "1",
-  diesAt = Infinity,
-  startApplication,
-  cutOffAt = Infinity,
-  alarmAt = () => "OK",
-  watched = metric("SystemErrors"),
-  runCommand,
-  processes = ["node-1"],
-  slowAt = Infinity,
-  busyUntil = 0,
-  more,
-}: MockOptions = {}) {
-  const clock = new ManualClock();
-  const actions: string[] = [];
-  /** The times at which the router was asked to record bodies. */
-  const asked: number[] = [];
-  const others: CurrentFault[] = [];
-  const fetchJson: FetchJson = async (_url, { headers, body }) => {
-    const operation = headers?.["x-amz-target"]?.split(".").at(-1) ?? "";
-    if (failsAt(clock.now(), operation))
-      return { kind: "reply", status: 500, body: { __type: "x#InternalServerError" } };
-    if (operation === "GetMetricStatistics") {
-      const { Namespace, MetricName, Dimensions } = body as ReturnType<typeof metric>;
-      const hasData = isDeepStrictEqual({ Namespace, MetricName, Dimensions }, metric("SuccessfulRequestLatency"));
-      return { kind: "reply", status: 200, body: { Datapoints: hasData ? [{ SampleCount: 600 }] : [] } };
-    }
-    const alarm = {
-      AlarmName: "errors",
-      StateValue: alarmAt(clock.now()),
-      StateReason: "Crossed.",
-      Period: 60,
-      EvaluationPeriods: 1,
-    };
-    const MetricAlarms = alarm.StateValue === undefined ? [] : [{ ...alarm, ...watched }];
-    return {
-      kind: "reply",
-      status: 200,
-      body: operation === "DescribeAlarms" ? { MetricAlarms } : (replies[operation] ?? {}),
-    };
-  };
-  const deps: DrillDeps = {
-    clock,
-    fetchJson,
-    random: createRealRandom(),
-    runCommand,
-    service,
-    startApplication,
-    readCpu: () => ({ busyMs: Math.min(busyUntil, clock.now()), totalMs: clock.now() }),
-    async inject({ forMs: _for, ...fault }) {
-      if (fault.target === "az-9") return { hasBegun: false, faults: [], problems: [injectionError] };
-      actions.push(`${clock.now()} ${fault.kind} ${fault.target}`);
-      return {
-        hasBegun: true,
-        faults: [{ id: "x", fault, processes, since: clock.wallNow(), until: null }],
-        problems: [],
-      };
-    },
-    heal: async () => (actions.push(`${clock.now()} heal`), []),
-    listFaults: async () => others,
-    listEndedFaults: async () => [],
-    keepRequests: async () => (asked.push(clock.now()), []),
-    async readRequests({ "router-1": after = 0 }) {
-      if (isMuteAt(clock.now()) || isGoneAt(clock.now())) return [];
-      const count = isUsed ? Math.floor(Math.min(diesAt, clock.now()) / 100) : 0;
-      const numbers = Array.from({ length: Math.max(0, count - after) }, (_, at) => after + at + 1).filter(
-        (number) => !isGoneAt(number * 100),
-      );
-      const status = error === null ? 200 : error === "ValidationException" ? 400 : 500;
-      const requests = numbers.map((number) => ({
-        ...request(number * 100 - 10, "UpdateItem", counting, { error, status }),
-        number,
-      }));
-      for (const each of requests) if (each.number * 100 >= cutOffAt) each.status = 0;
-      for (const each of requests) if (each.number * 100 >= slowAt) each.began -= 295;
-      return [
-        { router: "router-1", run: runAt(clock.now()), detail: "full", now: start + clock.now(), missed: 0, requests },
-      ];
-    },
-    ...more,
-  };
-  const run = async (drill: Drill, options: DrillOptions & { readonly stopAt?: number } = {}) => {
-    const running = startDrill(deps, drill, options);
-    let isOver = false;
-    void running.verdict.then(() => (isOver = true));
-    while (!isOver) {
-      await turn();
-      clock.advance(50);
-      if (clock.now() === options.stopAt) void running.stop();
-    }
-    return running.verdict;
-  };
-  return { clock, asked, actions, others, run };
-}
 
 test("a drill injects faults on schedule, heals when the last fault has ended, and watches on", async () => {
   const { actions, run } = cluster();
@@ -284,7 +112,7 @@ test("a command assertion runs beside the application, and again after its end o
       runCommand: async () => ({ exitCode: check(), output: "" }),
     });
     const { outcome } = await run({
-      ...drillOf(),
+      ...drillOf({ atMs: 0, fault: kill("az-1", 500) }),
       run: "app",
       assertions: [{ kind: "command", command: "curl", ...(when && { when }) }],
     });
@@ -301,8 +129,39 @@ test("a command assertion runs beside the application, and again after its end o
   );
 });
 
-test("the verdict of a drill without a service begins by saying that it measured only DynamoDB calls", async () => {
-  assert.match(verdictText(await cluster().run(drillOf()), { colour: false }), /^\nOnly DynamoDB calls were measured/);
+test("a verdict says that only DynamoDB calls were measured if the drill ran an application, and names no service", async () => {
+  const verdict = await cluster().run(drillOf({ atMs: 0, fault: kill("az-1", 500) }));
+  const events = JSON.stringify(verdict.events);
+  assert.doesNotMatch(verdictText(verdict, { colour: false }) + events, /service|user|instance|were measured/i);
+  const withApplication = { ...verdict, drill: { ...verdict.drill, run: "app" } };
+  assert.match(
+    verdictText(withApplication, { colour: false }),
+    /^\nOnly the application's DynamoDB calls were measured/,
+  );
+});
+
+test("a drill without a fault has no verdict, unless it fails or is one run of a measurement", async () => {
+  const ends = async (drill: Drill, options: DrillOptions = {}, mock: MockOptions = {}) => {
+    const { outcome, why, gap, lacksOnlyFault } = await cluster(mock).run(drill, options);
+    return [outcome, why ?? gap?.message, lacksOnlyFault];
+  };
+  const none = ["none", "No fault occurred while requests arrived.", true];
+  assert.deepEqual(await ends(drillOf()), none);
+  assert.deepEqual(await ends(drillOf(), { meanwhile: async () => {} }), none);
+  assert.deepEqual(await ends({ ...drillOf(), isMeasurement: true }), ["passed", undefined, undefined]);
+  const failing = { error: "InternalServerError" };
+  assert.deepEqual(await ends({ ...drillOf(), steadyMs: 0 }, {}, failing), ["failed", undefined, undefined]);
+});
+
+test("a verdict counts the excess over a capacity that a router saw before the fault ended it", async () => {
+  const counts = [500, 900, 30];
+  const readUsage = async () => readingOf({ "router-1": tableReport(counts.shift() ?? 0) });
+  const verdict = await cluster({ more: { readUsage } }).run(drillOf({ atMs: 0, fault: kill("az-1", 500) }));
+  assert.equal(verdict.outcome, "passed");
+  assert.match(
+    verdictText(verdict, { colour: false }),
+    /Writes of Things would have been throttled at least 430 times/,
+  );
 });
 
 test("calls that fail fail the assertion that none does", async () => {
@@ -779,7 +638,7 @@ test("an observation passes with an operation that someone else has finished, an
   const observe = async (state: Parameters<typeof seenOperation>[0], sinceMs = 1_500) => {
     const { clock, run } = cluster({ more: { timeline: timelineOf(() => clock, seenOperation(state, sinceMs)) } });
     const meanwhile = () => new Promise<void>((resolve) => clock.after(3_000, resolve));
-    const { outcome, why } = await run(drillOf(), { meanwhile, needsFault: true });
+    const { outcome, why } = await run(drillOf(), { meanwhile });
     return `${outcome}: ${why}`;
   };
   assert.equal(await observe("finished"), "passed: null");

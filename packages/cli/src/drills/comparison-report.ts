@@ -3,6 +3,7 @@
 import type { Comparison } from "@azimuth/drills/judge/compare/comparison.ts";
 import { rankedNames, ranking } from "@azimuth/drills/judge/compare/ranking.ts";
 import type { RunSummary } from "@azimuth/drills/judge/compare/run-summary.ts";
+import { isMeasuredRun } from "@azimuth/drills/judge/compare/variant-runs.ts";
 import { rankingHtml, rankingStyle } from "@azimuth/drills/report/compare/comparison-html.ts";
 import type { AnyPoint, Experiment } from "@azimuth/experiments/plan/experiment.ts";
 import { realResults } from "@azimuth/experiments/report/real-results.ts";
@@ -53,8 +54,9 @@ function experimentOf({ name, variants }: Comparison): Experiment<AnyPoint> {
 }
 
 /** Reports of every version have these. A run without a verdict is no evidence. */
-function rankedMeasures({ outcome, values, lowerBounds }: RunSummary): Measured {
-  if (outcome === "none") return measuredOf({});
+function rankedMeasures(run: RunSummary): Measured {
+  const { values, lowerBounds } = run;
+  if (!isMeasuredRun(run)) return measuredOf({});
   return measuredOf({
     measures: Object.fromEntries(rankedNames.map((name) => [ranking[name].measure, values[name] ?? null])),
     atLeast: rankedNames.filter((name) => lowerBounds.includes(name)).map((name) => ranking[name].measure),

@@ -6,7 +6,7 @@ import type { DrillView } from "@azimuth/console/drill-view.ts";
 import { allHtml } from "@azimuth/drills/report/all/all-html.ts";
 import { headlineOf, rowOf } from "@azimuth/drills/report/all/all-overview.ts";
 import type { AllResult } from "@azimuth/drills/judge/all/all-result.ts";
-import { cellsOf, stateOf, tallyOf } from "@azimuth/drills/report/all/all-wording.ts";
+import { capacityLinesOfAll, cellsOf, stateOf, tallyOf } from "@azimuth/drills/report/all/all-wording.ts";
 import { rateText } from "@azimuth/drills/judge/all/rates.ts";
 import type { ScenarioRow } from "@azimuth/drills/report/all/scenario-row.ts";
 import type { Scenario } from "@azimuth/drills/spec/scenarios.ts";
@@ -124,6 +124,7 @@ export class ScenarioPublisher {
       headline: headlineOf(all ?? { problems: [], scenarios: [], outcome: "none" }, !isDone),
       problems: showListed(all?.problems ?? [], this.#options).map(problemViewOf),
       omitted: 0,
+      capacity: capacityLinesOfAll(all ?? { scenarios: [] }),
       scenarios: [...ended.map((row) => ({ ...row, reason: firstLine(row.reason) })), ...rest],
     };
   }

@@ -89,7 +89,7 @@ async function search(
     for (;;) {
       const value = nextValue(varied, runs, command.precision ?? precisionDefault);
       if (value === undefined) return true;
-      const own = { ...drillWith(context, command, varied, value), seed };
+      const own = { ...drillWith(context, command, varied, value), seed, isMeasurement: true as const };
       const report = `${basename(path)}/run-${runs.length + 1}`;
       const verdict = await run(
         `${runs.length + 1}  ${varied.name} = ${valueText(varied, value)}`,

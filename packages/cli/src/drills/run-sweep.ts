@@ -96,14 +96,13 @@ async function runAll(
       beginReports();
       if (sweep.writesHistories) writeHistory(path, lines);
     };
-    const result = await run(label, { measures: [], ...drill, seed }, resultText, onHistory).catch(
-      async (error: unknown) => {
-        context.print("no verdict\n");
-        // The finished runs keep their report.
-        if (position === 0) throw error;
-        return (await describeError(error)).message;
-      },
-    );
+    const own = { measures: [], ...drill, seed, ...(points.length > 1 && { isMeasurement: true as const }) };
+    const result = await run(label, own, resultText, onHistory).catch(async (error: unknown) => {
+      context.print("no verdict\n");
+      // The finished runs keep their report.
+      if (position === 0) throw error;
+      return (await describeError(error)).message;
+    });
     if (typeof result !== "object") return result ?? `The ${noun} was stopped early.`;
     writeReports(context, path, result);
     writeFiles(context, path, files);

@@ -22,7 +22,7 @@ export async function runCheck(
   { name, points, repeat, seed, file, path, requests }: CheckedExperiment,
 ): Promise<RealRuns> {
   const chosen = plan.points.map(({ point, drill }) => ({
-    drill,
+    drill: { ...drill, isMeasurement: true as const },
     name: points[point]?.values.join(", ") || name,
     folder: `${basename(path)}/check-${point + 1}`,
   }));

@@ -1,7 +1,11 @@
 // Measures the capacity units that the tables consumed during a drill, from the routers' counters at its start and end.
-import type { CapacitySources, TableOrIndexUsage } from "@azimuth/operator/capacity-report.ts";
+import {
+  collectCapacity,
+  type CapacityReport,
+  type CapacitySources,
+  type TableOrIndexUsage,
+} from "@azimuth/operator/capacity-report.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";
-import { listAt } from "@azimuth/operator/json-fields.ts";
 
 export interface ConsumedCapacity {
   readonly readUnits: number;
@@ -9,6 +13,14 @@ export interface ConsumedCapacity {
 }
 
 type Counters = readonly TableOrIndexUsage[];
+
+/** The cluster's counters of capacity at one time. */
+export interface CapacityReading {
+  /** Those of the routers of all regions, or undefined if one is missing. */
+  readonly tables: Counters | undefined;
+  /** Those of each process that responded, or the console's sum of all. */
+  readonly sources: readonly { readonly name: string; readonly report: CapacityReport; readonly isSum?: true }[];
+}
 
 /** Returns undefined if a reading is missing, or if a counter began anew, as when its table was deleted. */
 export function consumedBetween(before?: Counters, after?: Counters): ConsumedCapacity | undefined {
@@ -22,12 +34,19 @@ export function consumedBetween(before?: Counters, after?: Counters): ConsumedCa
   return { readUnits: difference("readUnits"), writeUnits: difference("writeUnits") };
 }
 
-/** Returns the counters of the routers of all regions, or undefined if one does not respond. */
-export async function collectUsage(
-  fetchJson: FetchJson,
-  { routers, timeoutMs }: Pick<CapacitySources, "routers" | "timeoutMs">,
-): Promise<Counters | undefined> {
-  const replies = await Promise.all(routers.map(({ http }) => fetchJson(`http://${http}/capacity`, { timeoutMs })));
-  const bodies = replies.flatMap((reply) => (reply.kind === "reply" && reply.status === 200 ? [reply.body] : []));
-  return bodies.length < routers.length ? undefined : bodies.flatMap((body) => listAt(body, "tables") as Counters);
+/** Reads each process separately, so that the restart of one does not hide the counts of the others. */
+export async function readCapacity(fetchJson: FetchJson, cluster: CapacitySources): Promise<CapacityReading> {
+  const read = async (name: string, members: Partial<CapacitySources>) => ({
+    name,
+    report: await collectCapacity(fetchJson, { routers: [], nodes: [], timeoutMs: cluster.timeoutMs, ...members }),
+  });
+  const [routers, nodes] = await Promise.all([
+    Promise.all(cluster.routers.map((router) => read(router.name, { routers: [router] }))),
+    Promise.all(cluster.nodes.map((node) => read(node.name, { nodes: [node] }))),
+  ]);
+  const hasResponded = ({ report }: { report: CapacityReport }): boolean => report.problems.length === 0;
+  return {
+    tables: routers.every(hasResponded) ? routers.flatMap(({ report }) => report.tables) : undefined,
+    sources: [...routers, ...nodes].filter(hasResponded),
+  };
 }

@@ -1,6 +1,7 @@
 // The history of a drill: everything that it has recorded, as plain data. collect-history.ts completes it with what
 // must be read from the cluster, build-verdict.ts judges it without any I/O, and history-file.ts saves it, so that it
 // can be judged again.
+import type { Excess } from "@azimuth/operator/capacity-messages.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { PartitionRange } from "@azimuth/runs/cluster/cluster-view.ts";
 import type { LoadAudit } from "@azimuth/runs/loads/load.ts";
@@ -27,8 +28,6 @@ export interface DrillRecord {
   readonly application: ApplicationResult | null;
   /** Whether a test or a person decides how long the faults last. */
   readonly isOpenEnded: boolean;
-  /** Whether there is no verdict unless some fault has affected a request. */
-  readonly needsFault?: boolean | undefined;
   /** Whether the console did not respond at some time, so that outside faults may be missing. */
   readonly hasLostConsole: boolean;
   readonly events: readonly TimedEvent[];
@@ -46,6 +45,8 @@ export interface DrillRecord {
   /** One untested result for each action of a template that could not be run. */
   readonly untestedActions?: readonly AssertionResult[];
   readonly capacity?: ConsumedCapacity | undefined;
+  /** The limits that were exceeded, but not enforced. Absent up to release 0.8. */
+  readonly overCapacity?: readonly Excess[];
   readonly scope?: "calls" | "users" | undefined;
   readonly limitedBy?: NoVerdict["limitedBy"];
   /** The seconds in which the CPUs were fully busy. With a service, its record has them instead. */

@@ -1,5 +1,6 @@
 // Checks the assertions of a drill file: limits on errors, latency and outages, and conditions on the final data. An
 // assertion without evidence is untested, never passed.
+import { countText } from "@azimuth/foundation/text/words.ts";
 import { exitText } from "@azimuth/harness/programs/program.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
 import type { Bound } from "@azimuth/runs/measures/bounds.ts";
@@ -48,6 +49,7 @@ export interface Evidence {
   readonly ofRoutes?: Readonly<Record<"findings" | "warnings", number>>;
   /** The number of compared responses of programs that call each other, which are evidence also without DynamoDB. */
   readonly comparedResponses?: number;
+  readonly hasBuiltInLoad?: boolean;
   readonly tolerate?: Tolerate;
   readonly regions?: RegionsSummary | undefined;
 }
@@ -152,9 +154,10 @@ function checkOutage(msMax: number, evidence: Evidence): AssertionResult {
     return untested(name, `no successful call was recorded for ${durationText(silenceMs)} while a router was gone`);
   }
   const ofTables = measuredCalls(evidence).filter(({ tables }) => tables.length > 0);
+  const failures = ms === 0 && stats.failed > 0 ? `, although ${countText(stats.failed, "call")} failed` : "";
   return doubtfulOutage !== undefined && doubtfulOutage.ms > msMax
     ? untested(name, `the calls were too few to tell whether ${outageText(doubtfulOutage)}`)
-    : resultOf(name, true, durationText(ms), countExposed(ofTables, "call", evidence));
+    : resultOf(name, true, `${durationText(ms)}${failures}`, countExposed(ofTables, "call", evidence));
 }
 
 /** Checks how the application exited. With `mayExit` it is a job that may finish during the drill. */
@@ -240,7 +243,8 @@ function checkFindings(kind: "findings" | "warnings", max: number, evidence: Evi
   if (length <= max && regions?.missingEvidence) return untested(name, regions.missingEvidence);
   const types = regions?.tables.length ? findingTypes : singleRegionTypes;
   const gone = evidence.unrecorded?.routers.length ? ", which exclude the time in which a router was gone" : "";
-  const checked = `none in ${analysed} requests${gone}; checked: ${types.join(", ")}`;
+  const kinds = evidence.hasBuiltInLoad ? "" : `; checked: ${types.join(", ")}`;
+  const checked = `none in ${analysed} requests${gone}${kinds}`;
   return resultOf(name, length <= max, length === 0 ? checked : `${length} found`, {
     count: analysed,
     unit: "request",

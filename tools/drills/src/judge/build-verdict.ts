@@ -12,6 +12,7 @@ import { describeOutsideLimits, effectsOf, endpointDownNote, placeFaults } from 
 import { describeOverload, measureMachine } from "../measure/overload.ts";
 import { computeTimeline } from "../measure/time-buckets.ts";
 import { describeTolerance, Tolerances, type Tolerate } from "../measure/tolerances.ts";
+import { hasBuiltInLoad } from "../spec/drill.ts";
 import { findMissingEvidence } from "./all/situations.ts";
 import type { DrillVerdict, InjectedFault } from "./drill-verdict.ts";
 import { blameMachine } from "./excuse-overload.ts";
@@ -26,13 +27,15 @@ import { checkOf, noVerdict, outcomeOf, untestedChecks, type Check } from "./out
 import { checkRules, failuresFor, findProblems } from "./problems/find-problems.ts";
 import { findUntestedFaults } from "./untested.ts";
 
+const noFaultText = "No fault occurred while requests arrived.";
+
 export function buildVerdict(history: History): DrillVerdict {
   return judgeWithInterference(history, judgeHistory);
 }
 
 function judgeHistory(history: History): DrillVerdict {
   const run = { ...history, ...placeFaults(history.faults, history.times) };
-  const { drill, events, application, seed, times, readBack } = run;
+  const { drill, events, application, seed, times, readBack, overCapacity = [] } = run;
   const tolerances = new Tolerances();
   const { tolerate } = tolerances;
   const measured = measureCalls(run, tolerate);
@@ -52,6 +55,8 @@ function judgeHistory(history: History): DrillVerdict {
   const overload = describeMachine(run, calls, assertions);
   const problems = users && decision.outcome === "failed" ? findProblems(users, results, found) : [];
   const missingEvidence = decision.outcome === "none" ? undefined : findMissingEvidence(run, calls);
+  // A built-in load has no bug that this tolerance could hide.
+  const applied = tolerances.applied.filter(({ name }) => name !== "timestamp" || !hasBuiltInLoad(drill));
   return {
     version: 1,
     drill,
@@ -75,14 +80,15 @@ function judgeHistory(history: History): DrillVerdict {
     events,
     ...measures,
     ...(capacity && { capacity }),
+    ...(overCapacity.length > 0 && { overCapacity }),
     ...(regions && { regions }),
     timeline: computeTimeline(calls, times),
-    tolerances: tolerances.applied,
+    tolerances: applied,
     notes: [
       ...describeRecording(run, measured),
       ...(users?.notes ?? []),
       ...examination.notes,
-      ...tolerances.applied.map(describeTolerance),
+      ...applied.map(describeTolerance),
       ...overload,
     ],
   };
@@ -205,39 +211,36 @@ function decideOutcome(
   run: History,
   { users, examination, touched, assertions, skipReason }: Judgments,
   tolerate: Tolerate,
-): ReturnType<typeof outcomeOf> {
+): ReturnType<typeof outcomeOf> & Pick<DrillVerdict, "lacksOnlyFault"> {
   const { drill, log: traffic } = run;
-  return outcomeOf(
-    [
-      ...checkFaults(run, touched, tolerate),
-      ...(users?.checks ?? []),
-      ...noVerdict(skipReason, run.limitedBy),
-      ...checkOperations(run.faults),
-      ...checkLackOfFault(run, touched),
-      ...untestedChecks(examination.untested),
-      ...untestedChecks(traffic.missed > 0 ? [`${traffic.missed} requests exceeded the recording limit`] : []),
-      ...assertions.map(checkOf),
-      ...noVerdict(examination.overload, "machine"),
-      ...examination.guarantees.map(({ result }): Check => ({ result: result === "violated" ? "failed" : "passed" })),
-    ],
+  const ofFaults = checkFaults(run, touched, tolerate);
+  const checks = [
+    ...ofFaults,
+    ...(users?.checks ?? []),
+    ...noVerdict(skipReason, run.limitedBy),
+    ...checkOperations(run.faults),
+    ...untestedChecks(examination.untested),
+    ...untestedChecks(traffic.missed > 0 ? [`${traffic.missed} requests exceeded the recording limit`] : []),
+    ...assertions.map(checkOf),
+    ...noVerdict(examination.overload, "machine"),
+    ...examination.guarantees.map(({ result }): Check => ({ result: result === "violated" ? "failed" : "passed" })),
+  ];
+  const decision = outcomeOf(
+    checks,
     drill.template === undefined ? "" : " --skip NAME leaves out an action or an alarm.",
   );
+  // Optional faults, and those from outside, may have met no request.
+  const lacksFault = drill.isMeasurement !== true && touched.every((count) => count === 0);
+  // A failure needs no fault, and the clauses on single faults or a whole reason say more.
+  const isExplained = ofFaults.length > 0 || checks.some((check) => check.result === "untested" && check.reason);
+  if (!lacksFault || decision.outcome === "failed" || isExplained) return decision;
+  return { outcome: "none", why: noFaultText, ...(decision.outcome === "passed" && { lacksOnlyFault: true }) };
 }
 
 function checkFaults({ drill, faults }: History, touched: readonly number[], tolerate: Tolerate): readonly Check[] {
   const isEmpty = drill.template !== undefined && faults.length === 0;
   return untestedChecks(
     isEmpty ? ["no action of the template found a target"] : findUntestedFaults(faults, touched, tolerate),
-  );
-}
-
-/** An observation needs some fault, and so does a template whose faults are all optional. */
-function checkLackOfFault({ drill, faults, needsFault }: History, touched: readonly number[]): readonly Check[] {
-  const isNeeded =
-    needsFault === true ||
-    (drill.template !== undefined && faults.length > 0 && findUntestedFaults(faults, touched, () => {}).length === 0);
-  return noVerdict(
-    isNeeded && touched.every((count) => count === 0) ? "No fault occurred while requests arrived." : undefined,
   );
 }
 

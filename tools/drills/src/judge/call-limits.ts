@@ -6,7 +6,7 @@ import type { AssertionResult } from "../evidence/assertion-result.ts";
 import type { Call } from "../evidence/traffic/calls.ts";
 import type { CallStats } from "../measure/calls/call-stats.ts";
 import type { Assertion } from "../spec/drill.ts";
-import { countExposed, resultOfShare, type FaultPeriod } from "./exposure.ts";
+import { countExposed, percentText, resultOfShare, type FaultPeriod } from "./exposure.ts";
 
 interface CallEvidence extends FaultPeriod {
   readonly stats: CallStats;
@@ -21,7 +21,7 @@ export function checkFailedShare(percentMax: number, evidence: CallEvidence): As
   if (stats.calls === 0) return untested(name, noCalls);
   const percent = (100 * stats.failed) / stats.calls;
   const exposed = countExposed(measuredCalls(evidence), "call", evidence);
-  const actual = `${Number(percent.toFixed(2))}%`;
+  const actual = percentText(percent);
   return resultOfShare(name, percent <= percentMax, actual, { exposed, total: stats.calls, percentMax });
 }
 

@@ -1,5 +1,6 @@
 // The result of a drill (a fault experiment). judge/build-verdict.ts computes it, the files in report/ render it as
 // text, HTML and JUnit XML, and legacy-names.ts turns it into the JSON report.
+import type { Excess } from "@azimuth/operator/capacity-messages.ts";
 import type { Measured } from "@azimuth/runs/measures/measure-record.ts";
 import type { TimeBucket } from "@azimuth/runs/report/timeline.ts";
 import type { AssertionResult } from "../evidence/assertion-result.ts";
@@ -63,6 +64,8 @@ export interface DrillVerdict extends Judged, Partial<Measured> {
   readonly why: string | null;
   /** Present if there is no verdict because the application fails without a fault, or the machine is overloaded. */
   readonly limitedBy?: NoVerdict["limitedBy"];
+  /** Present if there is no verdict only because no fault occurred. The measures of its steady state are valid. */
+  readonly lacksOnlyFault?: true;
   /** A clause if a scenario of `drill all` ran without the situation that it is meant to test. */
   readonly missingEvidence?: string;
   readonly times: DrillTimes;
@@ -78,6 +81,8 @@ export interface DrillVerdict extends Judged, Partial<Measured> {
   readonly resilience: Resilience;
   /** The capacity that was consumed during the drill. Absent if it is unknown, as after the restart of a router. */
   readonly capacity?: ConsumedCapacity;
+  /** The limits of capacity that the load exceeded without being throttled. Absent if there is none. */
+  readonly overCapacity?: readonly Excess[];
   /** Bugs of the application that certainly happened and changed data. */
   readonly findings: readonly Finding[];
   /** Findings that only look suspicious. */

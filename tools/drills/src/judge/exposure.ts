@@ -37,3 +37,8 @@ export function resultOfShare(name: string, holds: boolean, actual: string, shar
     ? untested(name, `${examinedText(exposed)}, of ${total} in all, could not have exceeded the limit`)
     : resultOf(name, holds, actual, exposed);
 }
+
+/** Rounds a share to `digits` decimals, but never to zero. */
+export function percentText(percent: number, digits = 2): string {
+  return `${Number(percent.toFixed(digits)) || Number(percent.toPrecision(1))}%`;
+}

@@ -17,16 +17,18 @@ import { problemsHeadline } from "./problems/problem-text.ts";
 import { serviceTitleOf, showProblemsOf } from "./problems/shown-problem.ts";
 import { discardsLinks, regionsHtml, regionsStyle } from "./regions/regions-html.ts";
 import {
+  actualText,
+  capacityLines,
   faultLists,
   headlineText,
   measureLines,
   outageLines,
   recoveryText,
+  scopeLines,
   touchedText,
   trafficTitle,
 } from "./report-wording.ts";
 import { serviceOutputHtml, usersHtml, usersStyle, usersSummaryLines } from "./users/users-html.ts";
-import { callsOnlyText } from "./users/users-wording.ts";
 
 /** The number of groups of findings, and of warnings, that are shown. */
 const groupsMax = 20;
@@ -111,11 +113,13 @@ function summaryPart(verdict: DrillVerdict): string {
     // Without a verdict, `why` names what is untested.
     ...checks.filter(({ tone }) => tone === "open" && why === null),
     ...links("warning", "open", warnings),
+    ...capacityLines(verdict).map((line): ResultLine => ({ label: "capacity", tone: "open", html: escaped(line) })),
   ];
+  const scope = scopeLines(verdict).map((line) => `<p class="quiet">${escaped(line)}</p>\n`);
   return `<section class="summary ${outcome}">
 <h2>${verdict.problems?.length ? "Summary" : `<span class="outcome">${outcomes[outcome]}</span>`}</h2>
 <p class="why">${escaped(why ?? `${headlineText(verdict)}.`)}</p>
-${verdict.scope === "calls" ? `<p class="quiet">${escaped(callsOnlyText)}</p>\n` : ""}${resultsHtml(lines)}
+${scope.join("")}${resultsHtml(lines)}
 ${notes.length === 0 ? "" : '<p>The <a href="#notes">notes</a> state the limits of this result.</p>'}
 </section>`;
 }
@@ -133,11 +137,12 @@ function trafficPart(verdict: DrillVerdict): string {
   const { stats } = verdict;
   const { calls, failed, retried, outages, recoveryMs } = stats;
   if (calls === 0) return "";
+  const withoutOutage = stats.trafficLosses.length > 0 || stats.doubtfulOutage !== undefined ? "unknown" : "none";
   const facts = [
     [String(calls), "calls"],
     [String(failed), "failed after retries"],
     [String(retried), "retried"],
-    [outages[0] === undefined ? "none" : durationText(outages[0].ms), "longest outage"],
+    [outages[0] === undefined ? withoutOutage : durationText(outages[0].ms), "longest outage"],
     ...(verdict.faults.length === 0 ? [] : [[recoveryMs === null ? "–" : durationText(recoveryMs), "to recover"]]),
   ] as const;
   const columns = ["faults", "calls", "p50", "p99", "max"].map((name) => `<th scope="col">${name}</th>`);
@@ -179,10 +184,11 @@ function resultsPart(heading: string, lines: readonly ResultLine[]): string {
 }
 
 function assertionLines({ assertions, problems = [] }: DrillVerdict): readonly ResultLine[] {
-  return assertions.map(({ name, result, actual }) => {
+  return assertions.map((assertion) => {
+    const { name, result, actual } = assertion;
     const html =
       result !== "failed"
-        ? escaped(`${name}: ${actual}`)
+        ? escaped(`${name}: ${actualText(assertion)}`)
         : name === "no findings" && problems.length > 0
           ? `Wrong data or responses: ${escaped(actual)}`
           : `Expected: ${escaped(name)}<br>Actual: ${escaped(actual)}`;

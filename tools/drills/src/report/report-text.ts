@@ -13,10 +13,19 @@ import { resilienceText, resilienceTitle } from "../measure/resilience/resilienc
 import { phaseTable } from "./phases-wording.ts";
 import { problemLines, problemsHeadline } from "./problems/problem-text.ts";
 import { regionsSections } from "./regions/regions-text.ts";
-import { faultLists, measureLines, outageLines, recoveryText, touchedText, trafficTitle } from "./report-wording.ts";
+import {
+  actualText,
+  capacityLines,
+  faultLists,
+  measureLines,
+  outageLines,
+  recoveryText,
+  scopeLines,
+  touchedText,
+  trafficTitle,
+} from "./report-wording.ts";
 import { solutionOf } from "./solutions.ts";
 import { aligned, usersSections, usersSummaryText } from "./users/users-text.ts";
-import { callsOnlyText } from "./users/users-wording.ts";
 
 export interface TextOptions {
   readonly colour: boolean;
@@ -57,7 +66,7 @@ export function verdictText(verdict: DrillVerdict, { colour }: TextOptions): str
     unknown: marks.untested,
   };
   const output = typeof application?.exitedAt === "number" ? lastLines(application.output, outputLines) : "";
-  const summary = verdict.scope === "calls" ? [callsOnlyText] : usersSummaryText(verdict, paint);
+  const summary = [...scopeLines(verdict), ...usersSummaryText(verdict, paint)];
   const lines = [
     ...section(
       problemsHeadline(problems),
@@ -85,8 +94,9 @@ export function verdictText(verdict: DrillVerdict, { colour }: TextOptions): str
     ...section("Measures", measureLines(verdict)),
     ...section(
       "Assertions",
-      assertions.map(({ name, result, actual }) => `${marks[result]} ${visibleLines(`${name}: ${actual}`)}`),
+      assertions.map((each) => `${marks[each.result]} ${visibleLines(`${each.name}: ${actualText(each)}`)}`),
     ),
+    ...section("Capacity", capacityLines(verdict).map(visible)),
     ...section("Notes", notes.map(visibleLines)),
   ];
   const ends = {

@@ -1,6 +1,9 @@
 // Messages that the text report, the HTML report and the console share.
 import { durationText } from "@azimuth/harness/duration.ts";
+import { unenforcedMessage } from "@azimuth/operator/capacity-messages.ts";
+import { examinedText, oneRun } from "@azimuth/runs/measures/checked-assertion.ts";
 import { measuredText } from "@azimuth/runs/measures/measure-record.ts";
+import type { AssertionResult } from "../evidence/assertion-result.ts";
 import { lossText } from "../judge/assertions.ts";
 import type { DrillVerdict, InjectedFault } from "../judge/drill-verdict.ts";
 import { outageText } from "../measure/calls/outages.ts";
@@ -43,6 +46,27 @@ export function outageLines({ stats, times, faults }: DrillVerdict): readonly st
       return `${outageText(outage).replace(/^./, (first) => first.toUpperCase())}, ${when}.`;
     })
     .concat(doubts);
+}
+
+/** Returns the measured value, and for a pass its evidence, unless that is the run itself or the value has it. */
+export function actualText(assertion: AssertionResult): string {
+  const { actual } = assertion;
+  if (assertion.result !== "passed") return actual;
+  const { count, unit, scope } = assertion.evidence;
+  const isShown = unit === oneRun.unit || (scope === undefined && new RegExp(`\\b(of|in) ${count}\\b`).test(actual));
+  return isShown ? actual : `${actual} (checked ${examinedText(assertion.evidence)})`;
+}
+
+/** Returns a sentence for each limit of capacity that the load exceeded without being throttled. */
+export function capacityLines({ overCapacity = [] }: Pick<DrillVerdict, "overCapacity">): readonly string[] {
+  return overCapacity.map(unenforcedMessage);
+}
+
+/** Returns a sentence if the drill ran the user's application, which a reader might take to be tested as a whole. */
+export function scopeLines({ scope, drill }: DrillVerdict): readonly string[] {
+  return scope === "calls" && drill.run !== undefined
+    ? ["Only the application's DynamoDB calls were measured, and the faults spared its own processes."]
+    : [];
 }
 
 export function trafficTitle({ users }: DrillVerdict): string {

@@ -15,6 +15,7 @@ import { listAt, numberAt, stringAt, textsAt } from "@azimuth/operator/json-fiel
 import type { OutsideFaults } from "@azimuth/faults/outside-fault.ts";
 import { listCopies, requestNodeAction } from "@azimuth/operator/node-actions.ts";
 import { timelineOfConsole } from "@azimuth/operator/operations/operation-timeline.ts";
+import { allNodesOf } from "@azimuth/operator/regions/region-sources.ts";
 import type { RecordedArrivals, ReplicationReport } from "@azimuth/operator/replication-report.ts";
 import type { RecordedRequests } from "@azimuth/operator/request-record.ts";
 import { endFaults, listFaults, sendFault } from "@azimuth/operator/send-fault.ts";
@@ -28,7 +29,7 @@ import {
   type OperationApi,
 } from "@azimuth/runs/cluster/operation-access.ts";
 import { sleep } from "@azimuth/harness/sleep.ts";
-import { collectUsage } from "../evidence/consumed-capacity.ts";
+import { readCapacity } from "../evidence/consumed-capacity.ts";
 import type { RegionAccess, RegionLayout } from "../evidence/region-access.ts";
 import type { AdminDeps, ClusterDeps, DrillDeps, Injected } from "./drill-deps.ts";
 import { collectEndedFaults, readEndedFaults } from "./ended-faults.ts";
@@ -92,7 +93,8 @@ export function adminDepsOfCluster(outside: OutsideDeps, cluster: ReachableClust
     heal: () => endFaults(faultDeps, faultSources),
     keepRequests: (forMs) => keepRequests(fetchJson, recordSources, "full", forMs),
     readRequests: (after, limit) => collectRequests(fetchJson, recordSources, after, limit),
-    readUsage: () => collectUsage(fetchJson, { routers: cluster.routers, timeoutMs: statusTimeoutMs }),
+    readUsage: () =>
+      readCapacity(fetchJson, { routers: cluster.routers, nodes: allNodesOf(cluster), timeoutMs: statusTimeoutMs }),
     regions: {
       layout: async () => layoutOf(cluster),
       readArrivals: (after, limit) => collectArrivals(fetchJson, recordSources, after, limit),
@@ -130,12 +132,11 @@ export function depsOfConsole(outside: OutsideDeps, console: string, service: Se
         listAt((await callApi("record", { after, pages: "short" })).body, "records") as RecordedRequests[],
       async readUsage() {
         const [capacity, { body: status }] = await Promise.all([callApi("capacity"), callApi("status")]);
+        if (capacity.status !== 200) return { tables: undefined, sources: [] };
+        const report = capacity.body as CapacityReport;
         // The console reports only the first region.
-        const isComplete =
-          capacity.status === 200 &&
-          listAt(capacity.body, "problems").length === 0 &&
-          listAt(status, "regions").length <= 1;
-        return isComplete ? (capacity.body as CapacityReport).tables : undefined;
+        const isComplete = report.problems.length === 0 && listAt(status, "regions").length <= 1;
+        return { tables: isComplete ? report.tables : undefined, sources: [{ name: "console", report, isSum: true }] };
       },
       regions: {
         layout: async () => layoutOf((await callApi("status")).body as ClusterStatus),

@@ -4,7 +4,6 @@ import type { ClusterEvent } from "@azimuth/cluster/events/cluster-event.ts";
 import type { CurrentFault, FaultSpec } from "@azimuth/faults/fault.ts";
 import type { OutsideFaults } from "@azimuth/faults/outside-fault.ts";
 import type { EndedFault } from "@azimuth/operator/agent-commands.ts";
-import type { TableOrIndexUsage } from "@azimuth/operator/capacity-report.ts";
 import type { Claim, SendClaim } from "@azimuth/operator/agents/claim.ts";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import type { OperationTimeline } from "@azimuth/operator/operations/operation-timeline.ts";
@@ -19,6 +18,7 @@ import type { Service } from "@azimuth/operator/signed-client.ts";
 import type { Ending } from "@azimuth/harness/sleep.ts";
 import type { LoadSpec } from "@azimuth/runs/loads/load-spec.ts";
 import type { RunningLoad } from "@azimuth/runs/loads/load.ts";
+import type { CapacityReading } from "../evidence/consumed-capacity.ts";
 import type { RegionAccess } from "../evidence/region-access.ts";
 import type { StartApplication } from "./application.ts";
 import type { KeptService } from "./service/kept-service.ts";
@@ -56,8 +56,8 @@ export interface DrillDeps extends ServiceDeps {
   keepRequests(forMs: number): Promise<readonly string[]>;
   /** Returns the requests that each router recorded after the given request number; `limit` is a hint. */
   readRequests(after: Readonly<Record<string, number>>, limit?: number): Promise<readonly RecordedRequests[]>;
-  /** Returns the routers' counts of consumed capacity, or undefined if one is missing. */
-  readonly readUsage?: (() => Promise<readonly TableOrIndexUsage[] | undefined>) | undefined;
+  /** Returns the counts of consumed and exceeded capacity. */
+  readonly readUsage?: (() => Promise<CapacityReading>) | undefined;
   /** Returns the cluster's status. Without it, a drill can neither choose a target nor sample the partitions. */
   readonly readStatus?: (() => Promise<ClusterStatus>) | undefined;
   /** Returns the cluster's events since a time, or undefined if some are missing. */

@@ -17,6 +17,7 @@ import { buildVerdict } from "../judge/build-verdict.ts";
 import type { DrillVerdict } from "../judge/drill-verdict.ts";
 import type { Drill } from "../spec/drill.ts";
 import type { AdminDeps } from "./drill-deps.ts";
+import { CapacityWatch } from "./timed/capacity-watch.ts";
 import { collectHistory } from "./timed/collect-history.ts";
 import { FaultLog } from "./timed/fault-log.ts";
 import { gracePeriodMs, needsGracePeriod } from "./timed/grace-period.ts";
@@ -43,6 +44,7 @@ export class Observation {
   readonly #began: number;
   readonly #traffic: TrafficReader;
   readonly #faults: FaultLog;
+  readonly #capacity: CapacityWatch;
   readonly #events: TimedEvent[] = [];
   readonly #ending = new Ending();
   /** The IDs of the requests that were in progress at the start. They belong to whatever ran before. */
@@ -59,6 +61,7 @@ export class Observation {
     this.#seed = seed ?? random.integer(randomSeeds);
     this.#began = clock.wallNow();
     this.#traffic = new TrafficReader(deps, clock, () => void deps.keepRequests(recordingMsMax));
+    this.#capacity = new CapacityWatch(deps);
     this.#faults = new FaultLog(deps, clock, (message) =>
       this.#events.push({ at: clock.wallNow(), event: { kind: "note", message } }),
     );
@@ -69,7 +72,11 @@ export class Observation {
    * `needsAllRouters` it always begins, and those messages become notes of the verdict.
    */
   async begin({ needsAllRouters = true } = {}): Promise<readonly string[]> {
-    const [problems] = await Promise.all([this.#deps.keepRequests(recordingMsMax), this.pollFaults()]);
+    const [problems] = await Promise.all([
+      this.#deps.keepRequests(recordingMsMax),
+      this.#capacity.read(),
+      this.pollFaults(),
+    ]);
     if (problems.length > 0 && needsAllRouters) return problems;
     this.#notes = problems;
     await this.#traffic.beginAtNewest();
@@ -134,6 +141,7 @@ export class Observation {
     const began = own.reduce((earliest, request) => Math.min(earliest, request.began), this.#began);
     const ended = own.reduce((latest, request) => Math.max(latest, request.ended), clock.wallNow());
     const { faults } = this.#faults;
+    const { overCapacity = [] } = await this.#capacity.finish();
     const drill: Drill = {
       name: this.#name,
       description: "A test injected faults while its application ran.",
@@ -151,6 +159,7 @@ export class Observation {
           drill,
           faults,
           notes,
+          overCapacity,
           seed: this.#seed,
           events: this.#events,
           application: null,

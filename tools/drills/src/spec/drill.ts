@@ -35,6 +35,8 @@ export interface Drill {
    * Whether it is one of the scenarios of `azimuth drill all`. Its recovery then ends as soon as users have recovered.
    */
   readonly isScenario?: true;
+  /** Whether it is a run of a comparison, a limit or a check of a simulation, which need no fault. */
+  readonly isMeasurement?: true;
   /** The seed of probabilistic faults and of the built-in load; random by default. */
   readonly seed?: number | undefined;
   /** The lowest time scale at which the faults still last long enough for the assertions to fail. */
@@ -206,6 +208,11 @@ export function nodeChangesIn({ steps }: Pick<Drill, "steps">): readonly NodeCha
 /** Returns the variants. A drill that is only repeated has one, of its own name. */
 export function variantsOf(drill: Drill): readonly Variant[] {
   return drill.variants ?? [{ name: drill.name }];
+}
+
+/** Returns whether the traffic is Azimuth's own, so that the drill tests only the cluster. */
+export function hasBuiltInLoad({ load }: Pick<Drill, "load">): boolean {
+  return load !== undefined && load.script === undefined;
 }
 
 /** Returns the drill of a single run of the variant. */

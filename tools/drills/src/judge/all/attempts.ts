@@ -41,8 +41,8 @@ export function concludeAttempts(attempts: readonly Attempt[], context: AttemptC
       ? problem
       : { ...problem, summary: `${problem.summary} This occurred in an earlier attempt of the scenario.` },
   );
-  const { limitedBy, gap: ownGap, ...rest } = last;
-  const gap = last.why === null ? ownGap : { message: last.why, ...(limitedBy && { limitedBy }) };
+  const { limitedBy, gap: ownGap, lacksOnlyFault, ...rest } = last;
+  const gap = last.why === null || lacksOnlyFault ? ownGap : { message: last.why, ...(limitedBy && { limitedBy }) };
   if (problems.length > 0) return { ...rest, outcome: "failed", why: null, problems, ...(gap && { gap }) };
   const [doubtful] = last.problems ?? [];
   if (doubtful === undefined) return last;

@@ -42,7 +42,8 @@ export function resultOf(
   { earlier, isAccepted }: ResultContext,
 ): ScenarioResult {
   const { outcome, faults, problems = [] } = verdict;
-  const isUntouched = outcome !== "none" && faults.every(({ touched }) => touched === 0);
+  const isUntouched =
+    (outcome !== "none" || verdict.lacksOnlyFault === true) && faults.every(({ touched }) => touched === 0);
   const hasFailedEarlier =
     outcome === "failed" && named.attempts?.slice(0, -1).some((each) => each.verdict.problems?.[0]);
   const keysOf = (select: (problem: DrillProblem) => boolean) => problems.filter(select).map(({ key }) => key);
@@ -127,8 +128,9 @@ export function hasFailedByFault(result: ScenarioResult): boolean {
 
 /** Returns the reason if it ran, but does not show whether the service withstands its fault. */
 export function gapOf(result: ScenarioResult): NoVerdict | undefined {
-  const { why, limitedBy } = result.verdict ?? {};
-  if (typeof why === "string") return { message: why, ...(limitedBy && { limitedBy }) };
+  const { why, limitedBy, lacksOnlyFault } = result.verdict ?? {};
+  // A scenario whose fault affected no request counts as not tested.
+  if (typeof why === "string" && !lacksOnlyFault) return { message: why, ...(limitedBy && { limitedBy }) };
   return hasFailedByFault(result) ? undefined : judgedOf(result)?.gap;
 }
 

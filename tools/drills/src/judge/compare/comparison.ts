@@ -7,7 +7,14 @@ import type { DrillVerdict } from "../drill-verdict.ts";
 import type { BaselineCheck } from "./baseline.ts";
 import { rankedNames, ranking, type RankedName } from "./ranking.ts";
 import { differingConditions, type Condition } from "./run-summary.ts";
-import { measuredRuns, outcomesText, rangeOfSample, sampleOfRuns, type VariantRuns } from "./variant-runs.ts";
+import {
+  isMeasuredRun,
+  measuredRuns,
+  outcomesText,
+  rangeOfSample,
+  sampleOfRuns,
+  type VariantRuns,
+} from "./variant-runs.ts";
 
 export interface ComparisonInput {
   readonly name: string;
@@ -181,7 +188,9 @@ function notesOf(variant: VariantRuns): readonly string[] {
       ([text, { length }]) => `${name}, ${length} of ${runs.length} ${runs.length === 1 ? "run" : "runs"}: ${text}`,
     );
   return counted([
-    ...runs.filter(({ outcome }) => outcome === "none").map(({ why }) => `No verdict, so not measured. ${why}`),
+    ...runs
+      .filter(({ outcome }) => outcome === "none")
+      .map((run) => `No verdict${isMeasuredRun(run) ? "" : ", so not measured"}. ${run.why}`),
     ...measured
       .filter(({ values }) => values.readUnits === undefined)
       .map(

@@ -1,5 +1,6 @@
 // Reduces the verdict of one run to what a comparison needs: its measurements, its conditions and its timeline.
 import { serializeFault } from "@azimuth/faults/legacy-names.ts";
+import { unenforcedMessage } from "@azimuth/operator/capacity-messages.ts";
 import { measuredOf, measureRecord, type Measured } from "@azimuth/runs/measures/measure-record.ts";
 import type { Timeline } from "@azimuth/runs/report/timeline.ts";
 import { groupFindings } from "../../measure/findings/group-findings.ts";
@@ -8,7 +9,7 @@ import { failedChecksOf, verdictEvidenceOf } from "../measure-history.ts";
 import { rankedNames, ranking, type RankedName } from "./ranking.ts";
 
 export interface RunSummary
-  extends Timeline, Partial<Measured>, Pick<DrillVerdict, "seed" | "outcome" | "why" | "notes"> {
+  extends Timeline, Partial<Measured>, Pick<DrillVerdict, "seed" | "outcome" | "why" | "lacksOnlyFault" | "notes"> {
   /** The ranked measurements that the run has. */
   readonly values: Readonly<Partial<Record<RankedName, number>>>;
   /** The measurements that had not ended with the run, so that their true value is higher. */
@@ -53,12 +54,13 @@ export function summarizeRun(verdict: DrillVerdict): RunSummary {
     seed,
     outcome,
     why,
+    ...(verdict.lacksOnlyFault && { lacksOnlyFault: true }),
     ...rankedValuesOf(verdict),
     conditions: conditionsOf(verdict),
     ...(verdict.measures && measuredOf(verdict)),
     failures: failedChecksOf(verdict),
     findings: groupFindings(verdict.findings).map(({ title, members }) => ({ title, count: members.length })),
-    notes: [...notes, ...sampleNotes(verdict)],
+    notes: [...notes, ...(verdict.overCapacity ?? []).map(unenforcedMessage), ...sampleNotes(verdict)],
     times,
     stats: { calls, failed, retried },
     faults: verdict.faults.map(({ fault, began, ended }) => ({ fault, began, ended })),

@@ -10,7 +10,12 @@ export interface VariantRuns {
 }
 
 export function measuredRuns({ runs }: Pick<VariantRuns, "runs">): readonly RunSummary[] {
-  return runs.filter(({ outcome }) => outcome !== "none");
+  return runs.filter(isMeasuredRun);
+}
+
+/** A run that lacks only a fault has measured its steady state. */
+export function isMeasuredRun({ outcome, lacksOnlyFault }: RunSummary): boolean {
+  return outcome !== "none" || lacksOnlyFault === true;
 }
 
 export function sampleOfRuns(runs: readonly RunSummary[], name: RankedName): Sample {

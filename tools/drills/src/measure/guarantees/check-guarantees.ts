@@ -60,6 +60,8 @@ function checkGuarantee(name: Guarantee["name"], groups: readonly Group[]): Guar
   }
   const all = itemCount === 1 ? "1 item" : `${itemCount} items`;
   if (undecided.size === 0) {
+    // An operation that is alone on its items has nothing to contradict.
+    if (groups.every(({ history }) => history.length < 2)) return undefined;
     const message = `checked ${count} ${count === 1 ? "operation" : "operations"} on ${all}`;
     return { name, result: "held", message, pictures: [] };
   }

@@ -139,7 +139,7 @@ function scenarioHtml(all: AllResult, result: ScenarioResult, { hasCommands, isB
           }));
   const summary = `<h2 id="${id}">${escaped(title)}</h2>\n${resultsHtml(lines)}\n`;
   if (isBrief) return summary;
-  if (verdict.outcome === "passed") {
+  if (verdict.outcome === "passed" || verdict.lacksOnlyFault) {
     return `${summary}<details><summary>Chart</summary>${timelineHtml(verdict)}</details>\n`;
   }
   // The ids and the regions' names of each scenario must stay unique within this page.

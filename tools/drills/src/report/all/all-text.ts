@@ -10,6 +10,7 @@ import { openProblemsOf, type ScenarioResult } from "../../judge/all/scenario-re
 import { problemLines, problemsHeadline, type ProblemStyle } from "../problems/problem-text.ts";
 import { visibleLines } from "../report-text.ts";
 import {
+  capacityLinesOfAll,
   cellsOf,
   columns,
   detailsOf,
@@ -49,7 +50,9 @@ export function summaryText(all: AllResult, style: ProblemStyle, { hasReport = f
   const tone = outcome === "passed" && end !== "passed" ? "yellow" : tones[outcome];
   return [
     ...section("Which routes need which service", needsOf(all).map(needText), style),
-    ...(hasReport && outcome !== "none" ? ["", caveatsLine(all)] : caveatLines(all, style)),
+    ...(hasReport && outcome !== "none"
+      ? [...section("Capacity", capacityLinesOfAll(all), style), "", caveatsLine(all)]
+      : caveatLines(all, style)),
     ...gapLines(all, style),
     ...(problems.length === 0 && end !== "passed" ? [] : ["", paint(problemsHeadline(problems), "bold")]),
     ...problems.flatMap((problem) => ["", ...problemLines(problem, style)]),

@@ -3,6 +3,7 @@ import { isResponseFault } from "@azimuth/faults/fault-names.ts";
 import { listText } from "@azimuth/foundation/text/words.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
 import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
+import { sumExcess } from "../../evidence/over-capacity.ts";
 import type { AllResult } from "../../judge/all/all-result.ts";
 import { checkedByCalls, coverageOf, findCoverageGap } from "../../judge/all/coverage.ts";
 import { causeOf } from "../../judge/all/list-problems.ts";
@@ -20,6 +21,7 @@ import { groupFindings } from "../../measure/findings/group-findings.ts";
 import { unusedText } from "../../measure/users/reached-programs.ts";
 import type { ListedProblem } from "../../rules/drill-problem.ts";
 import { scenarioOf } from "../../spec/scenarios.ts";
+import { capacityLines } from "../report-wording.ts";
 import { assumptionText, failoverText, sparedProgramsText } from "../users/assumptions.ts";
 import { warningTexts } from "../users/users-wording.ts";
 import { countFlaky, overloadAdvice } from "./attempts-wording.ts";
@@ -138,6 +140,7 @@ export function limitsOf(all: AllResult): readonly string[] {
   const inAll = (list: "spared" | "unused"): readonly string[] =>
     verdicts[0]?.users?.[list]?.filter((name) => verdicts.every(({ users }) => users?.[list]?.includes(name))) ?? [];
   return [
+    ...capacityLinesOfAll(all),
     ...coverageOf(scenarios).gaps,
     ...describeLowCoverage(all),
     ...[...Map.groupBy(scenarios, ({ untested }) => untested)].flatMap(([reason, own]) =>
@@ -163,6 +166,11 @@ export function limitsOf(all: AllResult): readonly string[] {
     "No fault reached a route that the traffic does not request, or a program that the drill does not list in " +
       "`services`, such as a cache or another database.",
   ];
+}
+
+/** Returns a sentence for each limit of capacity that was exceeded, with the sum of all scenarios. */
+export function capacityLinesOfAll({ scenarios }: Pick<AllResult, "scenarios">): readonly string[] {
+  return capacityLines({ overCapacity: sumExcess(scenarios.flatMap(({ verdict }) => verdict?.overCapacity ?? [])) });
 }
 
 /** Returns a sentence if the coverage is the only reason for no verdict. A recheck has its own reasons. */

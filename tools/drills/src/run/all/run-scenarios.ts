@@ -100,9 +100,8 @@ function findNoTarget(
 ): string | undefined {
   if (needsInstances) return hasInstances(service) ? undefined : "no fault reaches a service with `url`";
   const verdicts = earlier.flatMap(({ verdict }) => verdict ?? []);
-  return verdicts.some(({ outcome }) => outcome !== "none") && verdicts.every(({ stats }) => stats.calls === 0)
-    ? "no program calls DynamoDB"
-    : undefined;
+  const wasJudged = verdicts.some(({ outcome, lacksOnlyFault }) => outcome !== "none" || lacksOnlyFault);
+  return wasJudged && verdicts.every(({ stats }) => stats.calls === 0) ? "no program calls DynamoDB" : undefined;
 }
 
 /** Returns a clause if the remaining scenarios would end as the last one did. */

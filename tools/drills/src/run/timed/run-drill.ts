@@ -26,7 +26,6 @@ import { durationText } from "@azimuth/harness/duration.ts";
 import { Ending, sleep } from "@azimuth/harness/sleep.ts";
 import type { AssertionResult } from "../../evidence/assertion-result.ts";
 import { secretsOf, withoutSecrets } from "../../evidence/conceal.ts";
-import { consumedBetween } from "../../evidence/consumed-capacity.ts";
 import type { DrillEvent, DrillPhase, Second, StepTimes, TimedEvent } from "../../evidence/drill-events.ts";
 import type { DrillTimes, Timed } from "../../evidence/drill-times.ts";
 import { historyLines } from "../../evidence/history-file.ts";
@@ -51,6 +50,7 @@ import { faultsReported, type LiveReport } from "../service/live-report.ts";
 import { replaceMsMax } from "../service/replace-instances.ts";
 import { ServiceRun } from "../service/service-run.ts";
 import { AlarmWatch } from "./alarm-watch.ts";
+import { CapacityWatch } from "./capacity-watch.ts";
 import { ClusterObserver } from "./cluster-observer.ts";
 import { collectHistory, type Sources } from "./collect-history.ts";
 import { isDuring } from "./correct-faults.ts";
@@ -90,12 +90,10 @@ export interface DrillOptions {
   readonly isOfMeanwhile?: (fault: LoggedFault) => boolean;
   /** The progress message for the time of that task. */
   readonly meanwhileMessage?: string;
-  /** Whether there is no verdict unless some fault has affected a request. */
-  readonly needsFault?: boolean;
 }
 
 /** The parts of a drill's record that are known only when it has ended. */
-type RunResults = Pick<DrillRecord, "service" | "why" | "application" | "isStopped" | "alarms" | "capacity">;
+type RunResults = Pick<DrillRecord, "service" | "why" | "application" | "isStopped" | "alarms">;
 
 /** The margin added to the time for which routers record bodies. */
 const recordingReserveMs = 120_000;
@@ -147,6 +145,7 @@ class DrillRun {
   readonly #faults: FaultLog;
   readonly #checker: ServiceClient;
   readonly #alarms: AlarmWatch;
+  readonly #capacity: CapacityWatch;
   readonly #observer: ClusterObserver;
   readonly #operations: OperationSteps;
   /** Ends the faults early. Unlike `ending`, it leaves the recovery and the verdict to follow. */
@@ -183,6 +182,7 @@ class DrillRun {
     this.#traffic = new TrafficReader(deps, deps.clock, () => void this.#keepRequests());
     this.#faults = new FaultLog(deps, deps.clock, (message) => this.#emitNote(message));
     this.#checker = new ServiceClient(deps, deps.service, checkerName);
+    this.#capacity = new CapacityWatch(deps);
     this.#observer = new ClusterObserver(deps, drill);
     this.#operations = new OperationSteps(deps, (message) => this.#addNote(message));
     this.#alarms = new AlarmWatch(
@@ -204,15 +204,15 @@ class DrillRun {
     let load: RunningLoad | undefined;
     let followed: Promise<void> | undefined;
     let why: string | undefined;
-    let usageBefore: ReturnType<NonNullable<DrillDeps["readUsage"]>> | undefined;
     try {
       load = await this.#prepare();
       followed = this.#follow(following);
       times.began = Math.min(clock.wallNow(), (this.#application && this.#firstItemRequest())?.began ?? Infinity);
       this.#began = times.began;
-      usageBefore = this.#deps.readUsage?.();
+      void this.#capacity.read();
       this.#enter("steady", `Measuring the steady state for ${durationText(this.#drill.steadyMs)}.`);
       await this.#watchSteadyState(times.began);
+      await this.#capacity.read();
       const refusal = this.ending.isOver ? undefined : await this.#alarms.start();
       if (refusal !== undefined) this.#abort(refusal);
       const injects = !this.ending.isOver;
@@ -238,7 +238,7 @@ class DrillRun {
     const hasOwnReason = why !== undefined;
     why ??= this.#stopReason;
     this.#enter("judging", "Waiting for the last responses, and checking the results.");
-    const usageAfter = usageBefore && this.#deps.readUsage?.();
+    const capacity = this.#capacity.finish();
     const [alarms] = await Promise.all([this.#alarms.finish(), this.#service?.stopTraffic()]);
     await this.#endLoad(load);
     const commandResults = why === undefined ? await this.#checkWhileRunning(times) : undefined;
@@ -250,15 +250,15 @@ class DrillRun {
     following.end();
     await Promise.all([followed, this.#faults.poll()]);
     if (!(await this.#faults.complete()) && this.#drill.steps.length > 0) why ??= unreadRecordText;
-    const capacity = consumedBetween(await usageBefore, await usageAfter);
     const now = clock.wallNow();
     const audited = await this.#auditLoad(load, times.began, why);
     await this.#operations.undoDrains();
     this.history = await collectHistory(
       this.#deps,
       {
-        ...this.#recordOf({ service, why, application, isStopped, alarms, capacity }, times),
+        ...this.#recordOf({ service, why, application, isStopped, alarms }, times),
         ...audited,
+        ...(await capacity),
         times: timesUntil(times, now),
       },
       { traffic: this.#traffic, commandResults },
@@ -273,7 +273,7 @@ class DrillRun {
 
   /** Joins the results of the run's end with what the run has recorded on its way. */
   #recordOf(
-    { service, why, application, isStopped, alarms, capacity }: RunResults,
+    { service, why, application, isStopped, alarms }: RunResults,
     times: DrillTimes,
   ): Omit<DrillRecord, "audit" | "observed" | "times"> {
     const { traffic } = this.#service ?? this.#drill;
@@ -290,14 +290,12 @@ class DrillRun {
       unanswered: this.#unanswered,
       overloads: this.#machine?.overloads,
       isOpenEnded: this.#options.meanwhile !== undefined,
-      needsFault: this.#options.needsFault,
       hasLostConsole: this.#faults.hasLostConsole,
       events: this.events,
       notes: this.#notes,
       alarms,
       stalls: this.#machine?.stalls,
       untestedActions: this.#untestedActions,
-      capacity,
     };
   }
 

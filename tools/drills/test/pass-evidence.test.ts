@@ -1,0 +1,105 @@
+// Tests that a pass has evidence that could have failed it, and that the reports agree with the verdict's counts.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { oneRun, resultOf } from "@azimuth/runs/measures/checked-assertion.ts";
+import type { AssertionResult } from "../src/evidence/assertion-result.ts";
+import type { History } from "../src/evidence/history.ts";
+import { upgradeHistory } from "../src/evidence/old-histories.ts";
+import { callsOf } from "../src/evidence/traffic/calls.ts";
+import { buildVerdict } from "../src/judge/build-verdict.ts";
+import { checkFailedShare, checkLatency } from "../src/judge/call-limits.ts";
+import { computeCallStats } from "../src/measure/calls/call-stats.ts";
+import { checkGuarantees } from "../src/measure/guarantees/check-guarantees.ts";
+import { allHtml } from "../src/report/all/all-html.ts";
+import { allJunit } from "../src/report/all/all-reports.ts";
+import { summaryText } from "../src/report/all/all-text.ts";
+import { reportHtml } from "../src/report/report-html.ts";
+import { verdictText } from "../src/report/report-text.ts";
+import { allOfVerdicts } from "./all-result.ts";
+import { provisioned } from "./capacity-readings.ts";
+import { put, request, start, traffic } from "./fixtures.ts";
+import { readCase } from "./recorded-histories.ts";
+
+const style = { colour: false };
+const passing = async () => (await readCase("retry-loop"))[0] as History;
+
+/** Returns `count` calls, 10 ms apart, of which the last `exposed` come after the first fault began. */
+function evidenceOf(count: number, exposed: number, failed = 0) {
+  const error = { status: 500, error: "InternalServerError" };
+  const calls = callsOf(
+    Array.from({ length: count }, (_, at) => request(10 * at, "PutItem", put(at), at < failed ? error : {})),
+  );
+  const faultsBegan = start + 10 * (count - exposed);
+  const times = { began: start, faultsBegan, faultsEnded: faultsBegan + 1, ended: start + 10 * count + 10 };
+  return { calls, times, hasFaults: true, stats: computeCallStats(calls, times) };
+}
+
+test("nothing passes without evidence, and a failure needs none", () => {
+  const none = { count: 0, unit: "call", scope: "after the last fault" };
+  assert.deepEqual(resultOf("a", true, "0 ms", none), {
+    name: "a",
+    result: "untested",
+    actual: "there was no call after the last fault",
+  });
+  assert.equal(resultOf("a", false, "never", none).result, "failed");
+  // @ts-expect-error Only `resultOf` makes a pass.
+  const forged: AssertionResult = { name: "a", result: "passed", actual: "0 ms", evidence: none };
+  assert.notDeepEqual(resultOf("a", true, "0 ms", none), forged);
+});
+
+test("a share or a percentile passes only if the calls since the first fault could have failed it", () => {
+  const p90 = { kind: "latency", percentile: 90, msMax: 1_000 } as const;
+  const results = [0, 10, 11]
+    .map((exposed) => evidenceOf(100, exposed))
+    .map((each) => [checkFailedShare(10, each), checkLatency(p90, each)]);
+  assert.deepEqual(
+    results.map((pair) => pair.map((each) => (each.result === "passed" ? each.evidence.count : each.result))),
+    [
+      ["untested", "untested"],
+      ["untested", "untested"],
+      [11, 11],
+    ],
+  );
+});
+
+test("a share of failed calls is never rounded to 0%", () => {
+  const evidence = evidenceOf(3, 3, 1);
+  const { result, actual } = checkFailedShare(0, { ...evidence, stats: { ...evidence.stats, calls: 100_000 } });
+  assert.deepEqual([result, actual], ["failed", "0.001%"]);
+});
+
+test("a guarantee does not hold over operations that cannot contradict each other", () => {
+  const [first, second] = [request(0, "PutItem", put(1)), request(10, "PutItem", put(2))];
+  assert.deepEqual(checkGuarantees([traffic([first])], 0), []);
+  assert.equal(checkGuarantees([traffic([first, second])], 0)[0]?.result, "held");
+});
+
+test("the stored passes of an earlier release still pass", async () => {
+  const stored = JSON.parse('{"name":"the alarm errors does not fire","result":"passed","actual":"it is OK"}');
+  const { outcome, assertions } = buildVerdict(upgradeHistory({ ...(await passing()), alarms: [stored] }));
+  assert.equal(outcome, "passed");
+  assert.deepEqual(
+    assertions.find(({ name }) => name === stored.name),
+    { ...stored, evidence: oneRun },
+  );
+});
+
+test("a saved history without a fault has no verdict", async () => {
+  const verdict = buildVerdict({ ...(await passing()), faults: [] });
+  assert.deepEqual([verdict.outcome, verdict.why], ["none", "No fault occurred while requests arrived."]);
+});
+
+test("every report names an exceeded capacity that was not enforced, which changes no outcome", async () => {
+  const history = await passing();
+  const reportsOf = (own: History) => {
+    const verdict = buildVerdict(own);
+    const all = allOfVerdicts([verdict]);
+    assert.deepEqual([verdict.outcome, all.outcome], ["passed", "passed"]);
+    const ofAll = [summaryText(all, style), summaryText(all, style, { hasReport: true }), allHtml(all), allJunit(all)];
+    return [verdictText(verdict, style), reportHtml(verdict), ...ofAll];
+  };
+  for (const report of reportsOf(history)) assert.doesNotMatch(report, /would have been throttled/);
+  for (const report of reportsOf({ ...history, overCapacity: [{ table: "Things", reason: provisioned, count: 9 }] })) {
+    assert.match(report, /Writes of Things would have been throttled at least 9 times: the provisioned throughput/);
+  }
+});

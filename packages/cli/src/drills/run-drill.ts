@@ -16,14 +16,15 @@ import { usesGlobalTable } from "@azimuth/runs/loads/all-loads.ts";
 import { verdictText, visibleLines } from "@azimuth/drills/report/report-text.ts";
 import { runToEnd } from "@azimuth/drills/run/run-commands.ts";
 import { startDrill, type DrillOptions, type RunningDrill } from "@azimuth/drills/run/timed/run-drill.ts";
-import { Ending, sleep } from "@azimuth/harness/sleep.ts";
+import { Ending } from "@azimuth/harness/sleep.ts";
 import { scaleTime } from "@azimuth/drills/spec/time-scale.ts";
 import { allowsAws, type GuardSpec, type ProgramOptions } from "@azimuth/harness/guard/guard.ts";
 import { commandText, type CommandLine } from "@azimuth/harness/programs/program.ts";
 import { startRealProgram } from "@azimuth/harness/programs/real-program.ts";
 import { isRunning, type ClusterChoice } from "./choose-cluster.ts";
 import { eventsSince, nodeChangesOf, withCurrentNodes } from "./cluster-access.ts";
-import { findDrill, observingDrill } from "./drill-files.ts";
+import { findDrill } from "./drill-files.ts";
+import { planObservation, type Observed } from "./observe-plan.ts";
 import { publishDrill, type ConsoleAddress } from "./publish-drill.ts";
 import {
   exitCodes,
@@ -38,7 +39,7 @@ import {
 import { withService } from "./service-options.ts";
 import { hostService, type ContainerOptions } from "./host-service.ts";
 import { connect } from "../cluster/cluster-client.ts";
-import { findComposeService, withComposeService } from "../compose/compose-service.ts";
+import { findComposeService } from "../compose/compose-service.ts";
 import { findService, remoteService } from "../find-service.ts";
 import { optimizeOnlyHotCode } from "@azimuth/local-cluster/installation.ts";
 import { fetchJsonOf } from "@azimuth/local-cluster/local-agent.ts";
@@ -88,12 +89,7 @@ export interface RunDrill
   readonly isolate?: boolean;
 }
 
-export interface ObserveTraffic extends Pick<RunDrill, "reports" | "where"> {
-  /** How long to observe; undefined for as long as a drill may last. */
-  readonly forMs: number | undefined;
-  /** Assertions as in a drill file, such as "outage: 5s". */
-  readonly assertions: readonly string[];
-}
+export type ObserveTraffic = Pick<RunDrill, "reports" | "where"> & Observed;
 
 /** What differs between a drill with a schedule and an observation. */
 interface Plan extends Pick<RunDrill, "writesRequests" | "onRequests"> {
@@ -278,23 +274,12 @@ async function targetOf(deps: DrillDeps): Promise<GuardSpec["target"]> {
 
 /** Runs a drill without steps, whose verdict comes when its time is over or at Ctrl-C. Returns the exit code. */
 export async function observeTraffic(context: CommandContext, command: ObserveTraffic): Promise<number> {
-  const { where, reports, assertions } = command;
+  const { where, reports } = command;
   const isElsewhere = (where.console ?? where.data) !== undefined;
   const composed = isElsewhere ? undefined : await findComposeService(context.environment);
-  const hasUsers = composed?.traffic !== undefined;
-  const observing = observingDrill(assertions, hasUsers);
-  const drill = hasUsers ? withService(withComposeService(observing, composed), {}) : observing;
-  const limitMs = drillMsMax - drill.steadyMs - drill.recoveryMs;
-  const { forMs = limitMs } = command;
-  if (forMs > drillMsMax) throw new CommandError("An observation lasts an hour at most.");
-  const ending = new Ending();
-  const options = {
-    meanwhile: () => sleep(createRealClock(), Math.min(forMs, limitMs), ending),
-    needsFault: true,
-    meanwhileMessage: `Observing ${command.forMs === undefined ? "" : `for ${durationText(forMs)}, or `}until Ctrl-C.`,
-  };
+  const { drill, options, interrupt } = planObservation(createRealClock(), command, composed);
   const unset = { run: undefined, setup: undefined, seed: undefined, mayExit: undefined };
-  return runOnce(context, drill, { ...unset, where, reports, composed }, { options, interrupt: () => ending.end() });
+  return runOnce(context, drill, { ...unset, where, reports, composed }, { options, interrupt });
 }
 
 async function runAndReport(context: CommandContext, { deps, console }: OpenedCluster, plan: Plan): Promise<number> {

@@ -16,7 +16,7 @@ import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import { failure, type FetchJson, type HttpReply } from "@azimuth/operator/http.ts";
 import { claimCluster } from "./control/claim-cluster.ts";
-import { readDrillDocument } from "./control/drill-document.ts";
+import { readDrillDocument, refusalWithoutService } from "./control/drill-document.ts";
 import { verdictResponse } from "./control/verdict-response.ts";
 import { DrillArchive } from "./drill-archive.ts";
 import { DrillOrders, type Runner } from "./drill-orders.ts";
@@ -139,6 +139,8 @@ export class DrillManager {
       const { runner } = this.orders;
       if (runner !== undefined || this.#hasService()) return await this.#order(fields, drill, runner);
       if (drill === undefined) return failure(409, 'The drill "all" needs a service in the zones.');
+      const refusal = refusalWithoutService(drill);
+      if (refusal !== undefined) return failure(400, refusal);
       const service = await this.#access.open();
       if (typeof service === "string") return failure(503, service);
       const { startDrill } = await import("@azimuth/drills/run/timed/run-drill.ts");

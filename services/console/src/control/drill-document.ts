@@ -1,6 +1,12 @@
 // Reads drills (chaos experiments) and assertions that arrive over HTTP, in the format of a drill file. The console
 // never runs a command for a caller, so it rejects the fields that would need one.
-import { hasOwnCluster, isComparison, type Drill } from "@azimuth/drills/spec/drill.ts";
+import {
+  hasOwnCluster,
+  isAlarmAssertion,
+  isComparison,
+  isUserAssertion,
+  type Drill,
+} from "@azimuth/drills/spec/drill.ts";
 import type { Expectations } from "@azimuth/drills/run/observation.ts";
 import { isJson } from "@azimuth/harness/data/item.ts";
 import { ControlError } from "./control-error.ts";
@@ -34,6 +40,11 @@ export async function refusalOf(drill: Drill): Promise<string | undefined> {
   return 'The control API runs no commands: "setup", "run" and "command" work only in `azimuth drill run`.';
 }
 
+/** Returns the reason why a drill cannot be judged without a service in the zones, if there is one. */
+export function refusalWithoutService({ assertions }: Drill): string | undefined {
+  return assertions.some(isUserAssertion) ? "An assertion about users needs a service, and there is none." : undefined;
+}
+
 /**
  * Parses the `expect` and `ignore` of a verdict. `expect` is a list of a drill's assertions, or one object that has
  * several. Findings (bugs found in the application) fail the verdict unless `expect` gives their limit.
@@ -44,6 +55,10 @@ export async function readExpectations(expect: unknown, ignore: unknown): Promis
   if (!Array.isArray(listed)) throw new ControlError(400, '"expect" must be an object or a list of assertions.');
   const drill = await readDrillDocument({ name: "expectations", assertions: listed, ignore: [ignore ?? []].flat() });
   if (typeof drill === "string") throw new ControlError(400, drill);
+  const refusal = drill.assertions.some(isAlarmAssertion)
+    ? 'The assertion "alarm" works only in a drill.'
+    : refusalWithoutService(drill);
+  if (refusal !== undefined) throw new ControlError(400, refusal);
   const hasLimit = drill.assertions.some(({ kind }) => kind === "findings");
   return { assertions: hasLimit ? drill.assertions : [noFindings, ...drill.assertions], ignore: drill.ignore };
 }

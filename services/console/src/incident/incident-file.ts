@@ -5,7 +5,7 @@ import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import { quantity } from "@azimuth/runs/file/quantity-fields.ts";
 import { DrillFileError, Fields, readBoolean } from "@azimuth/runs/file/yaml-fields.ts";
 import { readYamlFile } from "@azimuth/runs/file/yaml-file.ts";
-import { refusalOf } from "../control/drill-document.ts";
+import { refusalOf, refusalWithoutService } from "../control/drill-document.ts";
 import { causeOf, diagnosableFaults, type CauseName } from "./causes.ts";
 import { writeUnitsMax, type JobLoad } from "./incident-table.ts";
 
@@ -42,7 +42,7 @@ export async function readIncidentFile(text: string): Promise<IncidentFile | str
     return readIncident(readDrillRoot(root, lines), fields, mystery);
   });
   if ("kind" in read) return `Line ${read.line}: ${read.message}.`;
-  return (await refusalOf(read.drill)) ?? read;
+  return (await refusalOf(read.drill)) ?? refusalWithoutService(read.drill) ?? read;
 }
 
 function readIncident(drill: Drill, fields: Fields, mystery: Fields | undefined): IncidentFile {

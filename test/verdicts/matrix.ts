@@ -68,9 +68,10 @@ export interface Refused {
 }
 
 export type Entry = Offered | Refused;
+export type Column = Readonly<Record<Check, Entry>>;
 
 /** Declares a test for each row of a column. */
-export function testWay(way: string, entries: Readonly<Record<Check, Entry>>): void {
+export function testWay(way: string, entries: Column): void {
   test(`${way}: each kind of assertion has a row`, () => {
     assert.deepEqual(Object.keys(entries).toSorted(), checks.toSorted());
   });

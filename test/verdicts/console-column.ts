@@ -116,19 +116,27 @@ function offerWithDefault(row: UserRow, exceeds: (cell: Cell) => boolean): Offer
 const isTotal = ({ extent }: Cell): boolean => extent === "all";
 const isLasting = ({ extent, time }: Cell): boolean => extent !== "key" && time === "after";
 
-function notAmongDefaults(check: Check, run: () => Promise<DrillVerdict>): Refused {
-  return {
+/** Returns the entry of a check that a manual drill lacks. All such entries share one undamaged run. */
+function notAmongDefaults(run: () => Promise<DrillVerdict>): (row: unknown, check: Check) => Refused {
+  let verdict: Promise<DrillVerdict> | undefined;
+  return (_row, check) => ({
     reason: "its assertions are fixed",
     async isRefused() {
-      const { drill, application } = await run();
+      const { drill, application } = await (verdict ??= run());
       return application === null && drill.assertions.every(({ kind }) => kind !== check);
     },
-  };
+  });
 }
 
 export const manualColumn: Column = {
-  ...mapRows(callRows, (_row, check) => notAmongDefaults(check, () => runCalls(callRows.errors, manual))),
-  ...mapRows(userRows, (_row, check) => notAmongDefaults(check, () => runUsers(userRows.routes, manualWithService))),
+  ...mapRows(
+    callRows,
+    notAmongDefaults(() => runCalls(callRows.errors, manual)),
+  ),
+  ...mapRows(
+    userRows,
+    notAmongDefaults(() => runUsers(userRows.routes, manualWithService)),
+  ),
   errors: offerCalls(callRows.errors, manual),
   findings: offerCalls(callRows.findings, manual),
   guarantees: offerCalls(callRows.guarantees, manual),

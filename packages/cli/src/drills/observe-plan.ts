@@ -35,7 +35,6 @@ export function planObservation(clock: Clock, command: Observed, composed: Compo
   const ending = new Ending();
   const options = {
     meanwhile: () => sleep(clock, Math.min(forMs, limitMs), ending),
-    needsFault: true,
     meanwhileMessage: `Observing ${command.forMs === undefined ? "" : `for ${durationText(forMs)}, or `}until Ctrl-C.`,
   };
   return { drill, options, interrupt: () => ending.end() };

@@ -17,15 +17,17 @@ export function stopsProcesses({ cause }: Pick<OutsideFault, "cause">): boolean 
 export interface OutsideFault {
   readonly id: string;
   readonly cause: OutsideCause;
-  /** One process, or several of one zone that failed together. A fault of the endpoint has none. */
+  /** One process, or several of one zone that failed and returned together. A fault of the endpoint has none. */
   readonly processes: readonly string[];
-  /** The zone, if those are all of its processes. */
+  /** The zone, if it lost all its processes. */
   readonly zone?: string;
+  /** The id of the fault with which these processes failed, and whose other processes returned before them. */
+  readonly splitFrom?: string;
   /** A description without a full stop, such as "az-2 stopped responding (not injected)". */
   readonly sentence: string;
   /** The start of the shutdown, or else the last response, in milliseconds since 1970. */
   readonly since: number;
-  /** The time at which all of its processes responded again; null until then. */
+  /** The time at which its processes responded again; null until then. */
   readonly ended: number | null;
   /** Whether an agent has started again, and so has forgotten the faults that were injected through it. */
   readonly hasRestarted: boolean;

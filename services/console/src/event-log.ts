@@ -292,11 +292,19 @@ export class EventLog {
     return seen;
   }
 
-  #takeOutside({ id, cause, sentence, since, ended, processes, hasRestarted }: OutsideFault): LoggedOutside {
-    const seen = this.#outsideById.get(id) ?? { event: this.note(since, sentence, "bad"), sentence: "", ended: null };
+  #takeOutside(fault: OutsideFault): LoggedOutside {
+    const { id, cause, sentence, since, ended, processes, hasRestarted, splitFrom } = fault;
+    // The event of the fault that these processes began with covers them too.
+    const shared = this.#outsideById.get(splitFrom ?? "")?.event;
+    const seen =
+      this.#outsideById.get(id) ??
+      (shared === undefined
+        ? { event: this.note(since, sentence, "bad"), sentence: "", ended: null }
+        : { event: shared, sentence, ended: null });
+    const hasOwnEvent = seen.sentence === "" || (ended === null && splitFrom === undefined);
     // The sentence changes when a further process of the zone joins the fault.
     // The routers' records say nothing about the calls that did not get past the endpoint.
-    if (seen.sentence !== sentence && cause !== "endpoint") {
+    if (hasOwnEvent && seen.sentence !== sentence && cause !== "endpoint") {
       const { event } = Object.assign(seen, { sentence });
       const failover = cause === "shutdown" ? "orderly" : "abrupt";
       this.#incidents = this.#incidents.filter((incident) => incident.seen !== seen);

@@ -191,6 +191,7 @@ export class HostWatch {
       member: { name },
       address,
     } = process;
+    this.log.settle(this.#deps.clock.wallNow());
     const isDown = (): boolean => ![undefined, "starved"].includes(this.log.causeOf(name));
     if (process.agent?.failures === 0 && !isDown()) return void (process.failures = 0);
     const result = await this.#deps.fetchJson(`http://${address}/health`, { timeoutMs: this.#timeoutMs });

@@ -111,6 +111,23 @@ test("an outside fault is logged once, with its failover and its end", () => {
   assert.deepEqual(sentences(log), ["node-2 started again after 12 s", `${sentence}; 1 leader moved in 0.4 s`]);
 });
 
+test("a process that returns after the rest of its zone gets its own end, and no second start", () => {
+  const log = new EventLog();
+  const sentence = "az-2 stopped responding (not injected)";
+  const common = { cause: "no-response", since: 10_000, ended: null, hasRestarted: false } as const;
+  const ofZone = { ...common, id: "1", processes: ["node-2", "node-5"], sentence };
+  const ended = { ...ofZone, processes: ["node-5"], ended: 20_000, hasRestarted: true };
+  const rest = { ...common, id: "2", splitFrom: "1", processes: ["node-2"], sentence: "node-2 stopped responding" };
+  for (const outsideFaults of [[ofZone], [ended, rest], [ended, { ...rest, ended: 50_000 }]]) {
+    log.observe({ faults: [], traffic: () => quiet, status: status(11_000, ["node-1"]), outsideFaults });
+  }
+  assert.deepEqual(sentences(log), [
+    "node-2 responded again, without a restart, after 40 s",
+    "node-5 started again after 10 s",
+    sentence,
+  ]);
+});
+
 test("without a majority the log says how much has no leader, and when all have one again", () => {
   const log = new EventLog();
   const observe = (at: number, leaders: readonly (string | null)[]) =>

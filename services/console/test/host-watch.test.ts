@@ -89,11 +89,12 @@ test("a silent zone is one fault, and no other request waits for it", async () =
   assert.equal(early?.kind, "unreachable");
   assert.equal((await watch.fetchJson("http://node-4:2/status", { timeoutMs: 30_000 })).kind, "unreachable");
   set("node-1", { mode: "up" });
-  await pass(3_000);
-  assert.equal(watch.faults[0]?.ended, null);
+  await pass(8_000);
+  const ofZone = ["az-1 stopped responding (not injected)", true, false];
+  assert.deepEqual(seen(), [ofZone, ["node-4 stopped responding (not injected)", false, false]]);
   set("node-4", { mode: "up" });
   await pass(3_000);
-  assert.deepEqual(seen(), [["az-1 stopped responding (not injected)", true, false]]);
+  assert.deepEqual(seen(), [ofZone, ["node-4 stopped responding (not injected)", true, false]]);
   assert.equal((await watch.fetchJson("http://node-4:2/status", { timeoutMs: 30_000 })).kind, "reply");
 });
 

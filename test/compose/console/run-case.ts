@@ -137,10 +137,12 @@ async function compareRecords(
   const differences: string[] = [];
   const { outsideFaults, faults } = await api<ClusterHistory>("history");
   const isOfCase = ({ ended }: { ended: number | null }): boolean => (ended ?? Infinity) > began;
+  // A process that starts much more slowly than the rest of its zone has a further fault.
+  const late = outsideFaults.filter((fault) => isOfCase(fault) && fault.splitFrom !== undefined && down.length > 1);
   const listed = {
-    timeline: outsideFaults.filter(isOfCase),
-    report: verdict.faults.flatMap((each) =>
-      each.outside ? [{ cause: each.outside.cause, sentence: each.fault }] : [],
+    timeline: outsideFaults.filter((fault) => isOfCase(fault) && !late.includes(fault)),
+    report: verdict.faults.flatMap(({ outside: found, fault }) =>
+      found && !late.some(({ sentence }) => sentence === fault) ? [{ cause: found.cause, sentence: fault }] : [],
     ),
   };
   for (const [place, found] of Object.entries(listed)) {

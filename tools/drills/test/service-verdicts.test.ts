@@ -101,6 +101,29 @@ test("a health check that a kill has held does not remove the instance after its
   assert.deepEqual(lateRemovals, []);
 });
 
+test("a terminated instance that still passes its health checks stays in rotation, and fails users at its exit", async () => {
+  const step = "{ fault: terminate, target: instance-1, for: 8s }";
+  const { users } = await runVirtual(drill(step), shop(), { exitDelayMs: 3_000 });
+  const removalMs = users.states.find(({ state }) => state === "unhealthy")!.began - users.states[0]!.began;
+  assert.ok(removalMs >= 4_000 && removalMs <= 5_100, `${removalMs}`);
+  assert.ok(users.zones[0]!.failed > 0);
+});
+
+test("the successor of a terminated instance gets no request before it has passed a health check", async () => {
+  let earlyRequests = 0;
+  const startsSlowly: Model = (process) => {
+    const [handle, readyAt] = [shop()(process), process.now() + 1_500];
+    return async (message) => {
+      if (process.now() >= readyAt) return handle(message);
+      if (message.path !== "/health") earlyRequests++;
+      return 503;
+    };
+  };
+  const step = "{ fault: terminate, target: instance-1, for: 1s }";
+  const { users } = await runVirtual(drill(step), startsSlowly, { exitDelayMs: 3_000 });
+  assert.deepEqual([users.zones[0]!.starts, earlyRequests], [2, 0]);
+});
+
 test("a shift, a graceful stop and a restart fail nobody", async () => {
   for (const step of ["shift, for: 5s", "stop, for: 5s", "restart"]) {
     const { outcome, users } = await runVirtual(

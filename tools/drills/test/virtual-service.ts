@@ -65,6 +65,8 @@ export interface Options {
   readonly isCpuBusy?: boolean;
   /** Whether the load balancer is too busy to accept a request. */
   readonly isBusyAt?: (ms: number) => boolean;
+  /** How long a process keeps serving after SIGTERM. */
+  readonly exitDelayMs?: number;
 }
 
 const table = {
@@ -83,7 +85,7 @@ function parse(text: string) {
 
 function createWorld(
   model: Model,
-  { callMsAt = () => 5, isBusyAt = () => false, isCpuBusy = false, losesWrites = false }: Options,
+  { callMsAt = () => 5, isBusyAt = () => false, isCpuBusy = false, losesWrites = false, exitDelayMs = 0 }: Options,
 ) {
   const world: World = {
     clock: new ManualClock(),
@@ -97,6 +99,7 @@ function createWorld(
     alive: new Map(),
     commands: [],
     losesWrites,
+    exitDelayMs,
     itemById: new Map(),
   };
   const { clock, records } = world;
@@ -203,7 +206,7 @@ export async function runVirtual(text: string, model: Model, options: Options = 
   };
 }
 
-interface World extends Required<Pick<Options, "callMsAt" | "isBusyAt" | "isCpuBusy" | "losesWrites">> {
+interface World extends Required<Pick<Options, "callMsAt" | "isBusyAt" | "isCpuBusy" | "losesWrites" | "exitDelayMs">> {
   readonly itemById: Map<string, object>;
   readonly clock: ManualClock;
   readonly model: Model;
@@ -371,5 +374,11 @@ function launch(
     exit: end,
   };
   alive.set(name, { handle: world.model(process), exit });
-  return { exit, signal: (signal) => void (signal === "SIGKILL" || signal === "SIGTERM" ? end(null) : undefined) };
+  return {
+    exit,
+    signal(signal) {
+      if (signal === "SIGTERM" && world.exitDelayMs > 0) clock.after(world.exitDelayMs, () => end(0));
+      else if (signal === "SIGKILL" || signal === "SIGTERM") end(null);
+    },
+  };
 }

@@ -90,6 +90,10 @@ export class Balancer {
     this.#update();
   }
 
+  isHealthy(name: string): boolean {
+    return this.#target(name).health.state === "healthy";
+  }
+
   inFlight(name: string): number {
     return this.#target(name).inFlight;
   }

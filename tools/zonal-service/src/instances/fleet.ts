@@ -109,6 +109,7 @@ export class Fleet {
         ...deps,
         isOver: () => this.#phase === "closed",
         isLosingPower: (placement) => hasFault([...this.#faults], placement, killKinds),
+        isTerminated: (placement) => hasFault([...this.#faults], placement, ["terminate"]),
       },
       this.#members,
     );
@@ -241,6 +242,10 @@ export class Fleet {
             .map(({ instance }) => instance.untilExited()),
         );
         await Promise.all(deregistered);
+        // The successor of a terminated instance is a new target, which gets no request before it has passed a check.
+        for (const { name, balancer } of fault.kind === "terminate" ? staying : []) {
+          if (balancer.isHealthy(name)) balancer.register(name);
+        }
         this.#faults.delete(active);
         this.#apply();
         if (restarts) await Promise.all(staying.map((each) => this.#readiness.until(each, ending)));

@@ -35,6 +35,7 @@ export interface CheckDeps {
 
 export interface ReadinessDeps extends CheckDeps {
   isLosingPower(instance: Placement): boolean;
+  isTerminated(instance: Placement): boolean;
   /** Whether the instances are being stopped. */
   isOver(): boolean;
 }
@@ -110,7 +111,7 @@ export class Readiness {
   /** Returns undefined if the instance is healthy. */
   async check(name: string, timeoutMs: number): Promise<FailedCheck | undefined> {
     const member = this.#members.find((each) => each.name === name) as Member;
-    const { clock, evidence, isLosingPower } = this.#deps;
+    const { clock, evidence, isLosingPower, isTerminated } = this.#deps;
     const { placement } = member.instance;
     const timeoutAt = clock.now() + timeoutMs;
     const problem = await this.#probe(member, timeoutMs);
@@ -122,6 +123,8 @@ export class Readiness {
       }
       return problem ?? down("it is losing power");
     }
+    // Only its responses tell the load balancer that a terminated instance is about to exit.
+    if (isTerminated(placement)) return problem;
     if (!member.instance.isAlive) return problem ?? down("it is shutting down");
     this.#trackFailures(name, problem);
     if (problem?.reason !== "status") this.#refusingSinceByName.delete(name);

@@ -34,6 +34,7 @@ x-internal-routes:
   - GET /api/nodes
   - POST /api/nodes
   - POST /api/node-check
+  - POST /api/move-leader
   - POST /api/planned-stop
   - POST /api/events
   - POST /api/heat
@@ -165,7 +166,8 @@ paths:
                         processes: { $ref: "#/components/schemas/Strings" }
                         sentence: { type: string, examples: [node-2 was shut down (not injected)] }
                         since: { type: number, description: "The start of the shutdown, or else the last response." }
-                        ended: { type: [number, "null"], description: Null until all its processes respond again. }
+                        ended: { type: [number, "null"], description: Null until its processes respond again. }
+                        splitFrom: { type: string, description: "The fault with which its processes failed, if they returned later." }
                         hasRestarted: { type: boolean }
   /api/heal:
     post:

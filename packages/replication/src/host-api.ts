@@ -136,8 +136,11 @@ export interface ReplicationHost {
   proposeConfigChange(group: number, change: ConfigChange, waiter: (result: ProposalResult) => void): void;
   /** Confirms leadership as of now; runs `done` once everything committed before is applied here. */
   readIndex(group: number, done: (result: ReadResult) => void, span?: Span): void;
-  /** Transfers leadership once `to` has responded to a heartbeat. A target that stays silent blocks no write. */
-  transferLeadership(group: number, to: ReplicaId): void;
+  /**
+   * Transfers leadership once `to` has responded to a heartbeat. A target that stays silent blocks no write. Nothing
+   * happens if another voter is healthier, unless `mayBeUnstable` is set and the target is merely unstable.
+   */
+  transferLeadership(group: number, to: ReplicaId, mayBeUnstable?: boolean): void;
   /** Returns whether Raft already has other members than the status, which shows a change only once it is durable. */
   hasUnreportedChange?(group: number): boolean;
   status(group: number): GroupStatus | undefined;

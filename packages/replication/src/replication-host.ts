@@ -303,9 +303,9 @@ class Host implements NodeReplicationHost {
     return !sameMembers(current.voters, settled.voters) || !sameMembers(current.learners, settled.learners);
   }
 
-  transferLeadership(id: number, to: ReplicaId): void {
+  transferLeadership(id: number, to: ReplicaId, mayBeUnstable = false): void {
     const group = this.#open(id);
-    if (group === undefined || this.#hasHealthierSuccessor(group, to)) return;
+    if (group === undefined || this.#hasHealthierSuccessor(group, to, mayBeUnstable)) return;
     this.#requestTransfer(group, to);
     this.#eviction?.noteRequest(group, to);
   }
@@ -606,9 +606,10 @@ class Host implements NodeReplicationHost {
   }
 
   /** The control plane chooses a successor from reports, which may be older than what the peers have said here. */
-  #hasHealthierSuccessor(group: Group, to: ReplicaId): boolean {
+  #hasHealthierSuccessor(group: Group, to: ReplicaId, mayBeUnstable: boolean): boolean {
     const { health } = this.#context;
     const rank = health?.rankOfPeer(nodeOfReplica(to)) ?? healthRanks.healthy;
+    if (mayBeUnstable && rank === healthRanks.unstable) return false;
     return rank === healthRanks.stalled || successorsOf(group, health).some((other) => other.rank < rank);
   }
 

@@ -14,6 +14,7 @@
 //   POST /api/locate   { table, key?, sortKey?, join? } → a KeyLocation: the key's partition and replicas, the ring
 //   POST /api/split    { partition, at? };  POST /api/scrub  a ScrubRequest → { results }
 //   GET  /api/nodes    the replicas of each node;  POST /api/nodes { name, action: "drain", "use" or "remove" }
+//   POST /api/move-leader  a LeaderMove, with which a drill prepares the loss of a zone
 //   POST /api/node-check { name, action } → { reasons } for which a drain or a removal is not safe now
 //   GET  /api/operations  SeenOperations;  GET /api/operations/latest  the same after a read of the nodes' events
 //   POST /api/operations  an OperationReport of a client
@@ -45,6 +46,7 @@ import { failure, type FetchJson, type HttpReply, type HttpRequest } from "@azim
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import { heatMap, heatMinutes } from "@azimuth/operator/heat/heat-map.ts";
 import { locateKey } from "@azimuth/operator/locate/locate-key.ts";
+import { moveLeader } from "@azimuth/operator/operations/move-leader.ts";
 import { Absences } from "@azimuth/operator/status/absences.ts";
 import { collectStatus, type Sources } from "@azimuth/operator/collect-status.ts";
 import { listFaults, type FaultSources } from "@azimuth/operator/send-fault.ts";
@@ -253,6 +255,7 @@ function allActions(deps: ConsoleDeps, config: ConsoleConfig, parts: ConsolePart
     },
     "/api/nodes": (body) => requestNodeAction(deps.fetchJson, nodeSourcesOf(config), (body ?? {}) as NodeActionBody),
     "/api/node-check": (body) => checkNodeAction(deps.fetchJson, nodeSourcesOf(config), (body ?? {}) as NodeActionBody),
+    "/api/move-leader": (body) => moveLeader(deps.fetchJson, config, body),
     "/api/scrub": (body) => requestScrub(deps.fetchJson, config, body),
     "/api/requests": (body) => sendRequest(access, body),
     "/api/events": (body) => serveEvents(watch, body),

@@ -39,7 +39,7 @@ import type { TableMap } from "@azimuth/operator/locate/key-location.ts";
 import type { Placement, ScrubRequest, ScrubResult } from "@azimuth/operator/scrub/scrub-report.ts";
 import type { Partition } from "@azimuth/partition/partition.ts";
 import { PastStates } from "@azimuth/partition/past-states.ts";
-import type { GroupStatus } from "@azimuth/replication/host-api.ts";
+import { nodeOfReplica, type GroupStatus } from "@azimuth/replication/host-api.ts";
 import { MalformedBody } from "@azimuth/rpc/body-codec.ts";
 import type { NoticeMessage, RequestMessage, WireMessage } from "@azimuth/rpc/messages.ts";
 import { createRequester, type Requester } from "@azimuth/rpc/requests.ts";
@@ -103,6 +103,8 @@ export interface StorageNode {
   tableMap(table: string): TableMap;
   /** Changes one stored value on this node only, as an injected fault. */
   corrupt(fault: CorruptFault, done: (result: CorruptResult) => void): void;
+  /** Starts to hand a group over to the node with this number. Returns false unless it leads, and that is a voter. */
+  moveLeader(group: number, to: number): boolean;
   /** Transfers leaderships to other nodes where possible, and ignores instructions meanwhile. */
   drain(done: () => void): void;
   stop(done: () => void): void;
@@ -494,6 +496,14 @@ class NodeProcess implements StorageNode {
       if ("partition" in result) this.#opened?.scrubber.noteUse(result.partition);
       done(result);
     });
+  }
+
+  moveLeader(group: number, to: number): boolean {
+    const status = this.#opened?.host.status(group);
+    const successor = status?.config.voters.find((replica) => nodeOfReplica(replica) === to);
+    if (status?.role !== "leader" || successor === undefined) return false;
+    this.#opened?.host.transferLeadership(group, successor, true);
+    return true;
   }
 
   drain(done: () => void): void {

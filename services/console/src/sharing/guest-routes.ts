@@ -79,6 +79,7 @@ export const routesByGuestAccess = {
     "POST /api/claim",
     "POST /api/claim/faults",
     "POST /api/split",
+    "POST /api/move-leader",
     "POST /api/scrub",
     "POST /api/nodes",
     "POST /api/reset",

@@ -189,6 +189,10 @@ function adminRoutes(node: StorageNode, transport: StreamTransport, metrics: Pro
       new Promise<{ status: number; json: unknown }>((resolve) => {
         node.drain(() => resolve({ status: 200, json: { drained: true } }));
       }),
+    "POST /move-leader": ({ query }: AdminRequest) =>
+      node.moveLeader(Number(query.get("partition") ?? NaN), Number(query.get("to") ?? NaN))
+        ? { status: 200, json: {} }
+        : { status: 409, json: { error: "this node does not lead that partition, or the other has no vote in it" } },
     "POST /corrupt": async ({ readJson }: AdminRequest) => {
       const parsed = parseFault(await readJson());
       const fault = parsed.kind === "valid" ? parsed.spec : undefined;

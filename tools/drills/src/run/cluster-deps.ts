@@ -13,6 +13,7 @@ import { collectStatus, type Sources } from "@azimuth/operator/collect-status.ts
 import { failure, type FetchJson, type HttpReply } from "@azimuth/operator/http.ts";
 import { listAt, numberAt, stringAt, textsAt } from "@azimuth/operator/json-fields.ts";
 import type { OutsideFaults } from "@azimuth/faults/outside-fault.ts";
+import { moveLeader, type LeaderMove } from "@azimuth/operator/operations/move-leader.ts";
 import { listCopies, requestNodeAction } from "@azimuth/operator/node-actions.ts";
 import { timelineOfConsole } from "@azimuth/operator/operations/operation-timeline.ts";
 import { allNodesOf } from "@azimuth/operator/regions/region-sources.ts";
@@ -61,6 +62,7 @@ interface ClusterApi extends OperationApi {
   fault(spec: FaultSpec, lease: Claim["lease"]): Promise<HttpReply>;
   faults(): Promise<HttpReply>;
   heal(): Promise<HttpReply>;
+  moveLeader(move: LeaderMove): Promise<HttpReply>;
   readonly listEndedFaults: DrillDeps["listEndedFaults"];
   readonly keepRequests: DrillDeps["keepRequests"];
   readonly readRequests: DrillDeps["readRequests"];
@@ -90,6 +92,7 @@ export function adminDepsOfCluster(outside: OutsideDeps, cluster: ReachableClust
     fault: (spec, lease) => sendFault(faultDeps, faultSources, spec, lease),
     faults: () => listFaults(faultDeps, { ...cluster, timeoutMs: statusTimeoutMs }),
     listEndedFaults: () => collectEndedFaults(outside, cluster.agents),
+    moveLeader: (move) => moveLeader(fetchJson, nodeSources(), move),
     heal: () => endFaults(faultDeps, faultSources),
     keepRequests: (forMs) => keepRequests(fetchJson, recordSources, "full", forMs),
     readRequests: (after, limit) => collectRequests(fetchJson, recordSources, after, limit),
@@ -126,6 +129,7 @@ export function depsOfConsole(outside: OutsideDeps, console: string, service: Se
       requestNodeAction: (name, action, force) => callApi("nodes", { name, action, force }),
       stop: (request) => callApi("planned-stop", request, 3 * actionTimeoutMs),
       listEndedFaults: () => readEndedFaults(outside, `${console}/api`, actionTimeoutMs),
+      moveLeader: (move) => callApi("move-leader", move),
       heal: () => callApi("heal", {}),
       keepRequests: async (forMs) => injectedIn(await callApi("record", { forMs })).problems,
       readRequests: async (after) =>
@@ -177,6 +181,7 @@ function depsBy(outside: OutsideDeps, api: ClusterApi): AdminDeps {
     regions,
     listEndedFaults,
     readStatus: api.status,
+    moveLeader: async (move) => [200, 409].includes((await api.moveLeader(move)).status),
     operations: operationAccess(api),
     async inject(spec, lease) {
       const { faults, problems } = injectedIn(await api.fault(spec, lease));

@@ -16,6 +16,7 @@ import type { Secrets } from "@azimuth/zonal-service/traffic/secrets.ts";
 import type { GivenSecrets } from "../evidence/conceal.ts";
 import type { Service } from "@azimuth/operator/signed-client.ts";
 import type { Ending } from "@azimuth/harness/sleep.ts";
+import type { LeaderMove } from "@azimuth/operator/operations/move-leader.ts";
 import type { LoadSpec } from "@azimuth/runs/loads/load-spec.ts";
 import type { RunningLoad } from "@azimuth/runs/loads/load.ts";
 import type { CapacityReading } from "../evidence/consumed-capacity.ts";
@@ -60,6 +61,8 @@ export interface DrillDeps extends ServiceDeps {
   readonly readUsage?: (() => Promise<CapacityReading>) | undefined;
   /** Returns the cluster's status. Without it, a drill can neither choose a target nor sample the partitions. */
   readonly readStatus?: (() => Promise<ClusterStatus>) | undefined;
+  /** Starts a transfer of leadership, and returns whether the cluster has accepted that. */
+  readonly moveLeader?: ((move: LeaderMove) => Promise<boolean>) | undefined;
   /** Returns the cluster's events since a time, or undefined if some are missing. */
   readonly readEvents?: ((since: number) => Promise<readonly ClusterEvent[] | undefined>) | undefined;
   /** The means of operations, which work on any cluster. */

@@ -56,6 +56,7 @@ import { collectHistory, type Sources } from "./collect-history.ts";
 import { isDuring } from "./correct-faults.ts";
 import { FaultLog } from "./fault-log.ts";
 import { OperationSteps } from "./operation-steps.ts";
+import { placeLeader } from "./place-leader.ts";
 import { randomSeeds, runSteps } from "./run-steps.ts";
 import { TrafficReader } from "./traffic-reader.ts";
 
@@ -213,6 +214,7 @@ class DrillRun {
       this.#enter("steady", `Measuring the steady state for ${durationText(this.#drill.steadyMs)}.`);
       await this.#watchSteadyState(times.began);
       await this.#capacity.read();
+      await this.#placeLeader();
       const refusal = this.ending.isOver ? undefined : await this.#alarms.start();
       if (refusal !== undefined) this.#abort(refusal);
       const injects = !this.ending.isOver;
@@ -476,6 +478,17 @@ class DrillRun {
     }
     this.#limitedBy = problem?.limitedBy;
     if (problem !== undefined) this.#abort(problem.message);
+  }
+
+  /** The scenarios of `drill all` are about a service's instances, and take each zone in turn. */
+  async #placeLeader(): Promise<void> {
+    const { steps, isScenario } = this.#drill;
+    if (steps[0] === undefined || isScenario || this.#hasRegions) return;
+    const note = await placeLeader(this.#deps, steps[0].fault, {
+      requests: this.#traffic.requests,
+      ending: this.ending,
+    });
+    if (note !== undefined) this.#addNote(note);
   }
 
   /** Checks what became of the acknowledged requests, and runs the commands that may need the application. */

@@ -44,6 +44,19 @@ test("a partition is one fault, named after its smallest side, although the proc
   }
 });
 
+test("a partition ends when its first connection is open again, although others need further attempts", async () => {
+  const log = new OutsideFaultLog([]);
+  const watch = new PartitionWatch(log);
+  for (let at = 0; at <= 70_000; at += 1_000) {
+    const broken = at < 33_000 || at >= 54_000 ? [] : at < 47_000 ? isolated("az-3") : [["az-1", "az-3"] as const];
+    watch.observe(await modelStatus({ broken, at, lostMs: at - 33_000 }), []);
+  }
+  assert.deepEqual(
+    log.faults.map(({ since, ended }) => [since, ended]),
+    [[30_000, 47_000]],
+  );
+});
+
 test("the connections that a dead process or an injected fault has broken are no partition", async () => {
   assert.deepEqual(await partitionsAfter({ down: ["node-1", "router-2"] }), []);
   const loss = {

@@ -29,6 +29,8 @@ export class PartitionWatch {
   #down: readonly string[] = [];
   /** The time of the first status that had each of the broken connections. */
   #seenAtByLink = new Map<string, number>();
+  /** For each fault, the time since which each of its connections has been open again. */
+  readonly #reopenedById = new Map<string, ReadonlyMap<string, number>>();
 
   constructor(log: OutsideFaultLog) {
     this.#log = log;
@@ -57,8 +59,15 @@ export class PartitionWatch {
       const isBroken =
         links?.some((ends) => this.#seenAtByLink.has(ends.join())) ??
         brokenLinks.some(({ ends }) => ends.some((name) => fault.processes.includes(name)));
+      const before = this.#reopenedById.get(fault.id);
+      const open = links?.filter((ends) => ends.every(isRunning) && !this.#seenAtByLink.has(ends.join())) ?? [];
+      const reopened = new Map(open.map((ends) => [ends.join(), before?.get(ends.join()) ?? at]));
+      this.#reopenedById.set(fault.id, reopened);
       if (!isKnown || isBroken) continue;
-      this.#log.put({ ...fault, ended: at });
+      // The network was whole when the first connection opened. The others had to wait for their next attempt.
+      const ended = Math.min(at, ...[...reopened.values()].filter((since) => at - since <= reconnectMsMax));
+      this.#log.put({ ...fault, ended });
+      this.#reopenedById.delete(fault.id);
       this.#linksById.delete(fault.id);
       for (const name of fault.processes) this.#excusedAtByName.set(name, at);
     }

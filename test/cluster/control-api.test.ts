@@ -274,6 +274,11 @@ test("a verdict passes only with evidence, and knows faults that were healed at 
   assert.equal((await verdictOf(await observe())).result, "inconclusive");
 
   let id = await observe();
+  await put("a");
+  const { verdict: faultless } = await verdictOf(id);
+  assert.deepEqual([faultless.outcome, faultless.why], ["none", "No fault occurred while requests arrived."]);
+
+  id = await observe();
   await api.post("/api/cut", { target: "node-1", from: "node-2" });
   await api.post("/api/heal");
   await put("a");
@@ -292,6 +297,24 @@ test("a verdict passes only with evidence, and knows faults that were healed at 
   assert.deepEqual([passed.result, passed.verdict.stats.retried, passed.verdict.assertions.length], ["passed", 1, 3]);
 });
 
+test("a verdict says so if the load exceeded a capacity that was not enforced, and the next one does not", async () => {
+  const ProvisionedThroughput = { ReadCapacityUnits: 100, WriteCapacityUnits: 1 };
+  await db.createTable({ ...orders, TableName: "Small", BillingMode: "PROVISIONED", ProvisionedThroughput });
+  const Item = { ...keyOf("a"), text: { S: "x".repeat(200_000) } };
+  let id = await observe();
+  await api.post("/api/faults", { kind: "responses", effect: "late", ms: 1 });
+  const isOver = async () =>
+    JSON.stringify(await (await fetch(`${cluster.console}/api/capacity`)).json()).includes("TableWriteProvisioned");
+  do await db.putItem({ TableName: "Small", Item });
+  while (!(await isOver()));
+  const { result, text } = await verdictOf(id);
+  assert.equal(result, "passed", text);
+  assert.match(text, /Writes of Small would have been throttled at least .*: the provisioned throughput was exceeded/);
+  id = await observe();
+  await put("a");
+  assert.equal((await verdictOf(id)).verdict.overCapacity, undefined);
+});
+
 test("a verdict waits for a request whose client has given up", async () => {
   const impatient = new DynamoDB({ ...cluster.clientOptions, requestHandler: { socketTimeout: 300 }, maxAttempts: 5 });
   const id = await observe();
@@ -306,6 +329,7 @@ test("a verdict waits for a request whose client has given up", async () => {
 test("resets and replaced or deleted tables within an observation cause no false accusation", async () => {
   const id = await observe();
   const read = () => db.getItem({ TableName, Key: keyOf("a"), ConsistentRead: true });
+  await api.post("/api/faults", { kind: "responses", effect: "late", ms: 1 });
   await put("a");
   await api.post("/api/reset");
   await read();

@@ -57,7 +57,12 @@ repeat: 1
   assert.match(stdout, /movedBytes was not measured in 1 run, because it needs simulated machines/);
 });
 
-const kv = "name: kv\nload: { kv: 20, reads: 0% }\nsteady: 1s\nrecovery: 0s\n";
+const kv = `name: kv
+load: { kv: 20, reads: 0% }
+steady: 0s
+steps: [{ fault: responses, effect: late, ms: 1, for: 2s }]
+recovery: 0s
+`;
 const createItems = `import { DynamoDB, waitUntilTableExists } from ${JSON.stringify(import.meta.resolve("@aws-sdk/client-dynamodb"))};
   const client = new DynamoDB({});
   await client.createTable(${JSON.stringify(tableInputOf("Items", ["id"]))});

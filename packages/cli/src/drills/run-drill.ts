@@ -287,7 +287,6 @@ async function runAndReport(context: CommandContext, { deps, console }: OpenedCl
   let publishing: Promise<void> | undefined;
   let history: RunningDrill["history"];
   let historyLines: RunningDrill["historyLines"];
-  if (plan.drill.service === undefined) print("This drill measures only DynamoDB calls, as it has no service.\n");
   const verdict = await watchDrill(context, deps, plan, (running) => {
     ({ history, historyLines } = running);
     publishing = publishDrill(deps, console, deps.secrets ? concealed(plan.drill, deps.secrets) : plan.drill, running);

@@ -908,7 +908,19 @@ components:
       properties:
         outcome: { enum: [passed, failed, none] }
         why: { type: [string, "null"], description: The reason for the outcome `none`. }
+        lacksOnlyFault: { const: true, description: Present if there is no verdict only because no fault occurred. }
         seed: { type: integer }
+        overCapacity:
+          description: The limits of capacity that the load exceeded without being throttled. Absent if there is none.
+          type: array
+          items:
+            type: object
+            required: [table, reason, count]
+            properties:
+              table: { type: string }
+              index: { type: string }
+              reason: { type: string, description: DynamoDB's throttling reason. }
+              count: { type: integer, description: A lower bound of the number of requests. }
         regions:
           description: Discarded writes, replication lag and failovers. Present only in a cluster with several regions.
           type: object

@@ -29,7 +29,7 @@ def test_an_ignored_finding_passes(azimuth: Cluster, orders: Any) -> None:
 def test_a_suspicion_passes_with_a_warning(azimuth: Cluster, orders: Any) -> None:
     for name in "abcd":
         orders.put_item(Item={"id": name, "text": "x" * 390_000})
-    with pytest.warns(AzimuthWarning, match="ignored page"), azimuth.verdict(), azimuth.delay_responses(1):
+    with pytest.warns(AzimuthWarning, match="ignored page"), azimuth.verdict(), azimuth.delay_responses(ms=1):
         assert "LastEvaluatedKey" in orders.scan()
 
 

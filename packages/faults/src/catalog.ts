@@ -648,7 +648,7 @@ export type CatalogFault = {
   [Name in keyof Catalog]: Flat<{ readonly kind: Name } & ValuesOf<Catalog[Name]["parameters"]>>;
 }[keyof Catalog];
 
-/** The kinds that the target injects into its own I/O. The host agent and the simulator need code for each other one. */
+/** The kinds that the target injects into its own I/O. Any other needs code in the agent and the simulator. */
 export type DeliveredKind = {
   [Name in keyof Catalog]: Catalog[Name]["injectedBy"] extends "target" ? Name : never;
 }[keyof Catalog];

@@ -56,7 +56,7 @@ export interface FaultProperties {
    * "visibility" is the time until a read in the same region sees a write.
    */
   readonly delays: "network" | "disk" | "responses" | "replication" | "visibility" | null;
-  /** How the fault makes a process unavailable, or null if it does not. Only a "shutdown" hands over its leaderships. */
+  /** How the fault makes a process unavailable, or null. Only in a "shutdown" does a node hand over its leaderships. */
   readonly outage: "crash" | "freeze" | "shutdown" | "partition" | null;
   /** Whether a drill's step needs `for`. A fault with "optional" can end by itself, and one with "none" is instant. */
   readonly duration: "required" | "optional" | "none";

@@ -3,9 +3,17 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { catalogEntries } from "../src/catalog.ts";
 import { isNetworkFault, isReplicationFault, isResponseFault } from "../src/fault-names.ts";
-import * as questions from "../src/fault-properties.ts";
-
-const { delayMsOf, propertiesOf } = questions;
+import {
+  delayMsOf,
+  isAbruptOutage,
+  isInstant,
+  isOutage,
+  keepsProcessDown,
+  propertiesOf,
+  stopsProcess,
+  stopsRouters,
+  terminatesProcess,
+} from "../src/fault-properties.ts";
 
 test("the properties of every fault agree with its parameters, its category and its default duration", () => {
   for (const entry of catalogEntries) {
@@ -27,15 +35,7 @@ test("the properties of every fault agree with its parameters, its category and 
 });
 
 test("each kind of outage gives the expected answers", () => {
-  const asked = [
-    "isOutage",
-    "isAbruptOutage",
-    "stopsProcess",
-    "keepsProcessDown",
-    "terminatesProcess",
-    "stopsRouters",
-    "isInstant",
-  ] as const;
+  const asked = [isOutage, isAbruptOutage, stopsProcess, keepsProcessDown, terminatesProcess, stopsRouters, isInstant];
   const expected = [
     [{ kind: "kill" }, "yyyyyy-"],
     [{ kind: "pause" }, "yyyy-y-"],
@@ -52,7 +52,7 @@ test("each kind of outage gives the expected answers", () => {
     [{ kind: "command" }, "-------"],
   ] as const;
   for (const [fault, answers] of expected) {
-    assert.equal(asked.map((name) => (questions[name](fault) ? "y" : "-")).join(""), answers, JSON.stringify(fault));
+    assert.equal(asked.map((ask) => (ask(fault) ? "y" : "-")).join(""), answers, JSON.stringify(fault));
   }
 });
 

@@ -59,3 +59,18 @@ for (const [name, expected] of Object.entries(causes)) {
     assert.deepEqual([causeKind, cause], expected);
   });
 }
+
+test("a corruption explains an election only if it restarts its node", () => {
+  const evidence = recorded["killed zone"];
+  const nodes = new Map<string, never>(
+    evidence.nodes.map(([node, trace]: [string, unknown]) => [node, trace ?? undefined]),
+  );
+  const isNamed = ["log", "value"].map((part) => {
+    const faults = evidence.faults.map((period: object) => ({
+      ...period,
+      fault: { kind: "corrupt", target: "az-2", part },
+    }));
+    return explainRequest({ ...evidence, nodes, faults }).cause.includes("is corrupted");
+  });
+  assert.deepEqual(isNamed, [true, false]);
+});

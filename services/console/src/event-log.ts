@@ -3,8 +3,9 @@
 // comes from the status: that it is down, or that a partition has no leader. Faults that began and ended between two
 // polls come from the history of the host agents (each machine's supervisor).
 import type { ClusterEvent } from "@azimuth/cluster/events/cluster-event.ts";
-import type { CurrentFault, FaultKind } from "@azimuth/faults/fault.ts";
-import { describeFault } from "@azimuth/faults/fault-names.ts";
+import { isAbruptOutage, isInstant, keepsProcessDown } from "@azimuth/faults/fault-properties.ts";
+import type { CurrentFault } from "@azimuth/faults/fault.ts";
+import { definitionOf, describeFault } from "@azimuth/faults/fault-names.ts";
 import { withKeysHidden } from "@azimuth/faults/key-filter.ts";
 import {
   deserializeRecord,
@@ -103,8 +104,6 @@ export interface SavedEvents {
 
 const eventsMax = 2_000;
 const faultsMax = 1_000;
-/** The faults that cause a failover without a handover. */
-const failoverFaults: readonly FaultKind[] = ["kill", "pause", "cut", "failed-sync", "wipe"];
 /** How long after the failover traffic still counts towards the incident. */
 const trafficAfterMs = 3_000;
 /** The states of a process that is down. "silent" is not one, because a starting process does not respond yet. */
@@ -254,7 +253,7 @@ export class EventLog {
       );
     if (known === undefined) {
       const seen = this.#begin({ ...rest, until: ended }, ended);
-      if (fault.kind !== "restart" && fault.kind !== "corrupt") this.#noteEnd(seen.fault, ended);
+      if (!isInstant(fault)) this.#noteEnd(seen.fault, ended);
     } else if (known.ended === null) {
       this.#end(known, ended);
     } else {
@@ -287,7 +286,7 @@ export class EventLog {
     const begun = describeFault(fault);
     const tone = fault.kind === "restart" ? "plain" : "bad";
     const event = this.note(since, begun, tone, describeFault(withKeysHidden(fault)));
-    const failover = fault.kind === "stop" ? "orderly" : failoverFaults.includes(fault.kind) ? "abrupt" : "none";
+    const failover = isAbruptOutage(fault) ? "abrupt" : keepsProcessDown(fault) ? "orderly" : "none";
     this.#incidents.push({ event, begun, since, processes, seen, failover });
     return seen;
   }
@@ -323,7 +322,8 @@ export class EventLog {
     seen.ended = ended;
     // A process of the cluster that runs again gets its own event.
     const { kind, target } = seen.fault.fault;
-    if (!["kill", "pause", "stop"].includes(kind) || isInstanceName(target)) this.#noteEnd(seen.fault, ended);
+    const hasOwnEvent = keepsProcessDown({ kind }) && definitionOf(kind).category === "Processes";
+    if (!hasOwnEvent || isInstanceName(target)) this.#noteEnd(seen.fault, ended);
   }
 
   #noteEnd({ fault, since }: CurrentFault, ended: number): void {

@@ -4,6 +4,7 @@ import { test } from "node:test";
 import { consoleAgent, controlAgent } from "@azimuth/operator/request-record.ts";
 import type { LoggedFault } from "../src/evidence/logged-fault.ts";
 import { buildVerdict } from "../src/judge/build-verdict.ts";
+import type { DrillVerdict } from "../src/judge/drill-verdict.ts";
 import { judgeWithInterference } from "../src/judge/interference.ts";
 import { key, request, start } from "./fixtures.ts";
 import { readCase } from "./recorded-histories.ts";
@@ -75,4 +76,24 @@ test("a loss of traffic counts against a built-in load only if the load's own ca
       ).why ?? "",
     );
   assert.deepEqual([150, 70].map(blamesOther), [true, false]);
+});
+
+test("a pass does not stand if another fault has kept all traffic from the target of a step", async () => {
+  const [history = assert.fail()] = await readCase("crash");
+  const began = history.times.faultsBegan;
+  const times = { fault: "a fault", processes: ["node-1"], began, ended: began + 900, until: began + 900 };
+  const step: LoggedFault = { ...times, spec: { kind: "slow-disk", target: "node-1", ms: 50 }, injectedAt: began };
+  const others: readonly LoggedFault["spec"][] = [
+    { kind: "kill", target: "node-1" },
+    { kind: "wipe", target: "node-1" },
+    { kind: "cut", target: "node-1" },
+    { kind: "cut", target: "node-1", from: "node-2" },
+    { kind: "clock-jump", target: "node-1", ms: 50 },
+  ];
+  const outcomes = others.map((spec) => {
+    const faults = [step, { ...times, spec, isByHand: true, isUnplanned: true }];
+    const judge = ({ why }: typeof history) => ({ outcome: why === undefined ? "passed" : "none" }) as DrillVerdict;
+    return judgeWithInterference({ ...history, faults }, judge).outcome;
+  });
+  assert.deepEqual(outcomes, ["none", "none", "none", "passed", "passed"]);
 });

@@ -1,6 +1,5 @@
 // Waits between two runs on one cluster until it has recovered from the first, so that each run starts as the first
 // did. What was already impaired before the first run, such as a node that the user has stopped, is not waited for.
-import { setTimeout as wait } from "node:timers/promises";
 import { shortListText } from "@azimuth/foundation/text/words.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
 import type { ClusterStatus, RegionDetails } from "@azimuth/operator/cluster-status.ts";
@@ -9,11 +8,17 @@ import { CommandError } from "../command-error.ts";
 /** Returns early if it is interrupted. Throws a CommandError if the cluster does not recover. */
 export type AwaitRecovery = (isInterrupted: () => boolean) => Promise<void>;
 
+export interface RecoveryDeps {
+  readonly readStatus: () => Promise<ClusterStatus>;
+  readonly now: () => number;
+  readonly wait: (ms: number) => Promise<void>;
+}
+
 const pollMs = 250;
 const recoveryMsMax = 120_000;
 const impairmentsShown = 3;
 
-export function recoveryWatch(readStatus: () => Promise<ClusterStatus>, now: () => number): AwaitRecovery {
+export function recoveryWatch({ readStatus, now, wait }: RecoveryDeps): AwaitRecovery {
   let atFirst: readonly Impairment[] | undefined;
   return async (isInterrupted) => {
     if (atFirst === undefined) return void (atFirst = impairmentsOf(await readStatus()));

@@ -3,6 +3,7 @@
 // not stop the others. Ctrl-C ends the current drill, and the finished ones keep their reports.
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
+import { setTimeout as wait } from "node:timers/promises";
 import type { Comparison } from "@azimuth/drills/judge/compare/comparison.ts";
 import { outcomesText, type VariantRuns } from "@azimuth/drills/judge/compare/variant-runs.ts";
 import type { DrillVerdict } from "@azimuth/drills/judge/drill-verdict.ts";
@@ -83,7 +84,11 @@ export async function runDrills(context: CommandContext, given: RunDrills): Prom
   for (const file of files) plans.push(await planDrill(context, { ...command, file }, files.length > 1));
   const job: Job = {
     baseline: readBaseline(context, command),
-    awaitRecovery: recoveryWatch(() => connect(context, command.where).status(), context.now),
+    awaitRecovery: recoveryWatch({
+      readStatus: () => connect(context, command.where).status(),
+      now: context.now,
+      wait,
+    }),
     hasOneRun: plans.length === 1 && plans[0]?.hasRuns === false,
     isInterrupted: false,
     isSetUp: false,

@@ -1,0 +1,174 @@
+// Tests the check against a baseline: how often it raises an alarm on seeded nights, and when it cannot tell.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { createSeededRandom, type Random } from "@azimuth/foundation/random.ts";
+import { checkBaseline } from "../src/judge/compare/baseline.ts";
+import { compareVariants } from "../src/judge/compare/comparison.ts";
+import { summarizeRun, type RunSummary } from "../src/judge/compare/run-summary.ts";
+import { comparisonJunit } from "../src/report/compare/comparison-junit.ts";
+import { headlineText } from "../src/report/compare/comparison-wording.ts";
+import { lostUpdate, verdictOf } from "./sample-verdict.ts";
+
+const sample: RunSummary = { ...summarizeRun(verdictOf(lostUpdate)), outcome: "passed", failures: [], lowerBounds: [] };
+const runsOf = (all: readonly RunSummary["values"][]) => all.map((values) => ({ ...sample, values }));
+const p99 = (...all: readonly number[]) => runsOf(all.map((p99Ms) => ({ p99Ms })));
+const check = (runs: readonly RunSummary[], ...baselines: readonly (readonly RunSummary[])[]) =>
+  checkBaseline(
+    { name: "a", runs },
+    baselines.map((each) => ({ name: "a", runs: each })),
+  );
+
+interface Model {
+  readonly p99Ms: number;
+  /** The standard deviation of the logarithm of the p99 between runs. */
+  readonly p99Noise: number;
+  readonly failedPercent: number;
+  /** Whether a run has a failover only if a leader happens to be in the zone of the fault. */
+  readonly hasFailovers?: boolean;
+}
+
+const usual: Model = { p99Ms: 1_100, p99Noise: 0.08, failedPercent: 0.2 };
+/** A job of five drills. The p99 of a fast one depends on a few stalls of the machine. */
+const job: readonly Model[] = [
+  usual,
+  { p99Ms: 400, p99Noise: 0.15, failedPercent: 2 },
+  { p99Ms: 60, p99Noise: 0.6, failedPercent: 0.2, hasFailovers: true },
+  { p99Ms: 700, p99Noise: 0.3, failedPercent: 0, hasFailovers: true },
+  { p99Ms: 5_000, p99Noise: 0.05, failedPercent: 10 },
+];
+
+/** Returns three runs of 500 calls. The machine of each night has a speed of its own, and failures come in bursts. */
+function nightOf(random: Random, { p99Ms, p99Noise, failedPercent, hasFailovers }: Model): readonly RunSummary[] {
+  const factor = (deviation: number): number =>
+    Math.exp(deviation * Math.sqrt(-2 * Math.log(1 - random.next())) * Math.cos(2 * Math.PI * random.next()));
+  const machine = factor(0.07);
+  return runsOf(
+    [1, 2, 3].map(() => {
+      const chance = (failedPercent / 100) * factor(0.2);
+      const failed = Array.from({ length: 500 }).filter(() => random.chance(chance)).length;
+      const hasFailover = hasFailovers === true && random.chance(0.5);
+      return {
+        failedPercent: failed / 5,
+        p50Ms: 8 * machine * factor(0.3),
+        p99Ms: p99Ms * machine * factor(p99Noise),
+        outageMs: hasFailover ? 700 * machine * factor(0.2) : 0,
+        recoveryMs: hasFailover ? 1_000 * random.next() : 0,
+        findings: 0,
+        failedChecks: 0,
+        writeUnits: (400 * factor(0.05)) / machine,
+      };
+    }),
+  );
+}
+
+function countOf(pairs: number, label: string, isHit: (random: Random) => boolean): number {
+  return Array.from({ length: pairs }, (_, pair) => isHit(createSeededRandom(`${label} ${pair}`))).filter(Boolean)
+    .length;
+}
+
+test("identical nights of five drills raise an alarm at most once in 20 pairs, and in 2% of 400", (context) => {
+  const hasAlarm = (random: Random): boolean =>
+    job.some((model) => check(nightOf(random, model), nightOf(random, model)).result === "failed");
+  const [few, many] = [countOf(20, "same", hasAlarm), countOf(400, "same", hasAlarm)];
+  context.diagnostic(`${few} of 20, ${many} of 400`);
+  assert.ok(few <= 1 && many <= 8, `${few} of 20, ${many} of 400`);
+});
+
+for (const [name, worse] of [
+  ["a doubled p99", { ...usual, p99Ms: 2 * usual.p99Ms }],
+  ["a rise of failures from 0.2% to 5%", { ...usual, failedPercent: 5 }],
+] as const) {
+  test(`${name} is a regression in 95% of the nights with three runs each, and its reverse never is`, (context) => {
+    const found = countOf(
+      200,
+      name,
+      (random) => check(nightOf(random, worse), nightOf(random, usual)).result === "failed",
+    );
+    context.diagnostic(`${found} of 200`);
+    assert.ok(found >= 190, `${found} of 200`);
+    assert.equal(
+      countOf(20, name, (random) => check(nightOf(random, usual), nightOf(random, worse)).result === "failed"),
+      0,
+    );
+  });
+}
+
+test("a check names the measures that changed, and a cost or a narrow gap is no regression", () => {
+  const [fast, slow] = [p99(1_000, 1_100, 1_200), p99(2_400, 2_500, 2_600)];
+  assert.deepEqual(check(slow, fast), {
+    variant: "a",
+    result: "failed",
+    actual:
+      "Worse: p99 latency from 1.1 s (1 s to 1.2 s) to 2.5 s (2.4 s to 2.6 s). " +
+      "The check compared 1 measure of 3 runs with 3 of the baseline.",
+  });
+  assert.match(`${check(fast, slow).result} ${check(fast, slow).actual}`, /^passed Better: p99 latency from 2\.5 s/);
+  assert.equal(check(p99(1_400, 1_401, 1_402), p99(1_000, 1_001, 1_002)).result, "passed");
+  const costing = (writeUnits: number) => runsOf([1, 2, 3].map(() => ({ p99Ms: 5, writeUnits })));
+  assert.equal(check(costing(900), costing(100)).result, "passed");
+});
+
+test("a check that could not have failed does not pass", () => {
+  const three = p99(1_000, 1_100, 1_200);
+  const changed = (member: string) =>
+    three.map((run) => ({ ...run, conditions: { ...run.conditions, [member]: "1" } }));
+  const unjudged = { ...sample, outcome: "none" as const, values: { p99Ms: 9_000 } };
+  const unended = three.map((run) => ({ ...run, lowerBounds: ["p99Ms" as const] }));
+  for (const [{ result, actual }, expected] of [
+    [check(three), /^The baseline has no report of this drill\.$/],
+    [check(p99(9_000, 9_000), three), /and this job has 2\.$/],
+    [check(three, p99(10)), /and the baseline has 1\.$/],
+    [
+      check(three, [...p99(10, 10), unjudged]),
+      /baseline has 2\. The check omits 1 run of the baseline without a verdict/,
+    ],
+    [check(three, changed("application")), /differ in their application\.$/],
+    [check(three, changed("cluster")), /differ in their cluster\.$/],
+    [check(p99(1_000, 3_000, 9_000), three), /^Worse, but the runs vary too much to rule out chance: p99/],
+    [check(three, runsOf([{}, {}, {}])), /^Not comparable: p99 latency, which fewer than 3 runs/],
+    [check(unended, three), /^Not comparable: p99 latency from .* > 1\.2 s/],
+    [check(p99(5_000, 5_000, 5_000), unended), /^Not comparable/],
+  ] as const) {
+    assert.match(actual, expected);
+    assert.equal(result, "untested", actual);
+  }
+  assert.match(
+    check([...three, unjudged], three).actual,
+    /3 runs with 3 of the baseline\. The check omits 1 run of this job/,
+  );
+  assert.equal(check(p99(5_000, 5_000, 5_000), changed("faults"), three).result, "failed");
+});
+
+test("a repeated drill ends with its outcome, and its JUnit file has the assertions and the baseline", () => {
+  const three = p99(1_000, 1_100, 1_200);
+  const reportOf = (runs: readonly RunSummary[], ...baselines: readonly (readonly RunSummary[])[]) =>
+    compareVariants({
+      name: "a",
+      description: "",
+      variants: [{ name: "a", runs }],
+      baseline: [check(runs, ...baselines)],
+    });
+  const reports = [
+    reportOf(three, three),
+    reportOf(three),
+    reportOf(p99(1), three),
+    reportOf(three, p99(9, 9, 9)),
+  ] as const;
+  assert.deepEqual(reports.map(headlineText), ["passed", "passed", "no verdict", "FAILED"]);
+  const [same, first, short, regressed] = reports.map((each) => comparisonJunit(each));
+  assert.match(same!, /failures="0" skipped="0".*name="no regression against the baseline"\/>/s);
+  assert.match(first!, /failures="0" skipped="1".*<skipped message="Cannot tell\. The baseline has no report/s);
+  assert.match(short!, /name="verdict"><failure message="Baseline: cannot tell/);
+  assert.match(regressed!, /failures="1".*against the baseline"><failure message="Worse: p99 latency/s);
+  const runs = [
+    [{ name: "x" }, { name: "y" }],
+    [
+      { name: "x", failure: "2 s" },
+      { name: "y", skipped: "no calls" },
+    ],
+  ];
+  assert.match(
+    comparisonJunit(reports[0], [runs]),
+    /name="x"><failure message="run 2: 2 s">.*\n.*name="y"><skipped message="run 2: no calls"/,
+  );
+});

@@ -5,6 +5,7 @@ import { createSeededRandom, type Random } from "@azimuth/foundation/random.ts";
 import { checkBaseline } from "../src/judge/compare/baseline.ts";
 import { compareVariants } from "../src/judge/compare/comparison.ts";
 import { summarizeRun, type RunSummary } from "../src/judge/compare/run-summary.ts";
+import { overloadNoteStart } from "../src/measure/overload.ts";
 import { comparisonJunit } from "../src/report/compare/comparison-junit.ts";
 import { headlineText } from "../src/report/compare/comparison-wording.ts";
 import { lostUpdate, verdictOf } from "./sample-verdict.ts";
@@ -104,6 +105,8 @@ test("a check names the measures that changed, and a cost or a narrow gap is no 
   });
   assert.match(`${check(fast, slow).result} ${check(fast, slow).actual}`, /^passed Better: p99 latency from 2\.5 s/);
   assert.equal(check(p99(1_400, 1_401, 1_402), p99(1_000, 1_001, 1_002)).result, "passed");
+  const overloaded = slow.map((run) => ({ ...run, notes: [`${overloadNoteStart} the times are unreliable.`] }));
+  assert.match(check(overloaded, fast).actual, /^Worse: .* overloaded in 3 of the former and 0 of the latter\.$/);
   const costing = (writeUnits: number) => runsOf([1, 2, 3].map(() => ({ p99Ms: 5, writeUnits })));
   assert.equal(check(costing(900), costing(100)).result, "passed");
 });

@@ -3,6 +3,7 @@
 // application also consumes more. The check passes only if it could have failed.
 import { countText, listText } from "@azimuth/foundation/text/words.ts";
 import { differenceTest, isWidelyBelow, runsMin } from "@azimuth/runs/sweep/differences.ts";
+import { overloadNoteStart } from "../../measure/overload.ts";
 import { rankedNames, ranking, type RankedName } from "./ranking.ts";
 import { differingConditions, type RunSummary } from "./run-summary.ts";
 import { measuredRuns, rangeOfSample, rangeText, sampleOfRuns, type VariantRuns } from "./variant-runs.ts";
@@ -59,6 +60,7 @@ export function checkBaseline(own: VariantRuns, candidates: readonly VariantRuns
     ...sentence("unmeasured", "Not comparable"),
     ...sentence("better", "Better"),
     `The check compared ${countText(compared, "measure")} of ${runs.length} runs with ${earlier.length} of the baseline.`,
+    ...overloadText(runs, earlier),
   );
 }
 
@@ -83,6 +85,14 @@ function changeOf(name: RankedName, earlier: readonly RunSummary[], runs: readon
 
 function fewRunsText(side: string, runs: readonly RunSummary[]): string {
   return `Each side needs ${runsMin} runs with a verdict (--repeat ${runsMin}), and ${side} has ${runs.length || "none"}.`;
+}
+
+/** An overload excuses no regression, because the application may cause it, but the reader must know of it. */
+function overloadText(...sides: readonly (readonly RunSummary[])[]): readonly string[] {
+  const [own, earlier] = sides.map(
+    (runs) => runs.filter(({ notes }) => notes.some((note) => note.startsWith(overloadNoteStart))).length,
+  );
+  return own || earlier ? [`The machine was overloaded in ${own} of the former and ${earlier} of the latter.`] : [];
 }
 
 function omission(side: string, series: VariantRuns | undefined): readonly string[] {

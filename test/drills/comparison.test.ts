@@ -6,7 +6,7 @@ import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, wri
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test, type TestContext } from "node:test";
-import { comparedResults, comparisonHtml } from "@azimuth/cli/drills/comparison-report.ts";
+import { comparedResults, comparisonHtml } from "@azimuth/cli/drills/compare/comparison-report.ts";
 import { compareVariants, type Comparison } from "@azimuth/drills/judge/compare/comparison.ts";
 import { summarizeRun } from "@azimuth/drills/judge/compare/run-summary.ts";
 import { lostUpdate, verdictOf } from "../../tools/drills/test/sample-verdict.ts";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { compareVariants } from "@azimuth/drills/judge/compare/comparison.ts";
-import { comparisonHtml } from "@azimuth/cli/drills/comparison-report.ts";
+import { comparisonHtml } from "@azimuth/cli/drills/compare/comparison-report.ts";
 import { summarizeRun } from "@azimuth/drills/judge/compare/run-summary.ts";
 import { concludeLimit, limitRunOf } from "@azimuth/drills/judge/limit/bisection.ts";
 import { limitHtml } from "@azimuth/drills/report/limit/limit-html.ts";

@@ -10,12 +10,12 @@ import type { DrillVerdict } from "@azimuth/drills/judge/drill-verdict.ts";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import { lostUpdate, verdictOf } from "../../../tools/drills/test/sample-verdict.ts";
 import type { CommandContext } from "../src/context.ts";
-import { recoveryWatch } from "../src/drills/cluster-recovery.ts";
-import { compareReports } from "../src/drills/compare-reports.ts";
-import { drillsNamed } from "../src/drills/drill-folders.ts";
+import { recoveryWatch } from "../src/drills/jobs/cluster-recovery.ts";
+import { compareReports } from "../src/drills/compare/compare-reports.ts";
+import { drillsNamed } from "../src/drills/jobs/drill-folders.ts";
 import { earlierReportsMax } from "../src/drills/earlier-reports.ts";
 import { keepEarlierReports, takeReports, writeFiles, writeReports } from "../src/drills/report-files.ts";
-import { seriesIn } from "../src/drills/saved-runs.ts";
+import { seriesIn } from "../src/drills/compare/saved-runs.ts";
 import { findInvocation } from "../src/invocation.ts";
 
 function openFolder(own: TestContext) {
@@ -101,7 +101,7 @@ test("two writers of one name get different files, and the second's do not outla
   assert.throws(() => takeReports(at("b"), {}), /b\.earlier must be a folder/);
 });
 
-test("a folder's drills include templates and files with mistakes, but no tables, settings or reports", (own) => {
+test("a folder's drills include templates and files with errors, but no tables, settings or reports", (own) => {
   const { context, put, output } = openFolder(own);
   const drills = {
     "broken.yaml": "name: [\nsteps:\n  - {",

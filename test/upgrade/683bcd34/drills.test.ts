@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { serializeDrill } from "@azimuth/drills/evidence/serialized-drill.ts";
 import { compareVariants, type Comparison } from "@azimuth/drills/judge/compare/comparison.ts";
-import { comparisonHtml } from "@azimuth/cli/drills/comparison-report.ts";
+import { comparisonHtml } from "@azimuth/cli/drills/compare/comparison-report.ts";
 import { readSavedReport } from "@azimuth/drills/judge/compare/saved-report.ts";
 import { drillOfVariant } from "@azimuth/drills/spec/drill.ts";
 import { readDrillFile } from "@azimuth/drills/spec/file/drill-file.ts";

@@ -111,7 +111,7 @@ export const drillRun = defineCommand({
     ...(flags.requests && { writesRequests: true }),
     ...(flags.parameter && { parameters: Object.fromEntries(parametersIn(flags.parameter)) }),
   }),
-  run: async (context, input) => (await import("../drills/run-drills.ts")).runDrills(context, input),
+  run: async (context, input) => (await import("../drills/jobs/run-drills.ts")).runDrills(context, input),
 });
 
 export const drillJudge = defineCommand({
@@ -163,7 +163,7 @@ export const drillCompare = defineCommand({
     reports: flags.reports,
     json: flags.json === true,
   }),
-  run: async (context, input) => (await import("../drills/compare-reports.ts")).compareReports(context, input),
+  run: async (context, input) => (await import("../drills/compare/compare-reports.ts")).compareReports(context, input),
 });
 
 export const drillObserve = defineCommand({

@@ -1,7 +1,7 @@
 // Runs drills one after another, each on a temporary cluster with the same data, for comparisons and for the search of
 // a limit. The runs of --repeat share the running cluster and its data, and so do those of a Compose service, whose
-// containers know no other. Each of those starts the instances anew, and has a seed of its own, so that it cannot verify
-// the writes of another. Ctrl-C ends the current run, and with it the series.
+// containers know no other. Each of those starts the instances anew, and has a seed of its own, so that it cannot
+// verify the writes of another. Ctrl-C ends the current run, and with it the series.
 import type { Drill } from "@azimuth/drills/spec/drill.ts";
 import type { DrillVerdict } from "@azimuth/drills/judge/drill-verdict.ts";
 import { startOptionsOf } from "@azimuth/experiments/plan/real-cluster.ts";
@@ -14,7 +14,7 @@ import type { CommandContext } from "../context.ts";
 import { checkProgram } from "../launcher/guarded-program.ts";
 import { projectSecrets } from "../project-secrets.ts";
 import { onInterrupt } from "../terminal/on-interrupt.ts";
-import type { AwaitRecovery } from "./cluster-recovery.ts";
+import type { AwaitRecovery } from "./jobs/cluster-recovery.ts";
 import { PreparedClusters } from "./prepared-clusters.ts";
 import { programsOf, runOnce, type RunDrill } from "./run-drill.ts";
 

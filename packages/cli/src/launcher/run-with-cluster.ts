@@ -29,7 +29,7 @@ export async function runWithCluster(context: CommandContext, run: RunCommand): 
   const read = drill && (await readDrill(context, drill, launch));
   const program = command.length === 0 ? undefined : command;
   if (drill !== undefined && read !== undefined && isComparison(read)) {
-    const { runComparison } = await import("../drills/run-comparison.ts");
+    const { runComparison } = await import("../drills/compare/run-comparison.ts");
     const where = { console: undefined, data: launch.data };
     return runComparison(context, read, { ...drill, run: program, where, allowAws, env, redirect }, launch.options);
   }

@@ -59,7 +59,8 @@ export function checkBaseline(own: VariantRuns, candidates: readonly VariantRuns
     ...sentence("maybe worse", "Worse, but the runs vary too much to rule out chance"),
     ...sentence("unmeasured", "Not comparable"),
     ...sentence("better", "Better"),
-    `The check compared ${countText(compared, "measure")} of ${runs.length} runs with ${earlier.length} of the baseline.`,
+    `The check compared ${countText(compared, "measure")} of ${runs.length} runs with ${earlier.length} of the ` +
+      "baseline.",
     ...overloadText(runs, earlier),
   );
 }
@@ -84,7 +85,8 @@ function changeOf(name: RankedName, earlier: readonly RunSummary[], runs: readon
 }
 
 function fewRunsText(side: string, runs: readonly RunSummary[]): string {
-  return `Each side needs ${runsMin} runs with a verdict (--repeat ${runsMin}), and ${side} has ${runs.length || "none"}.`;
+  const count = runs.length || "none";
+  return `Each side needs ${runsMin} runs with a verdict (--repeat ${runsMin}), and ${side} has ${count}.`;
 }
 
 /** An overload excuses no regression, because the application may cause it, but the reader must know of it. */

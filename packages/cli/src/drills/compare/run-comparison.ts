@@ -25,17 +25,17 @@ import { runsCsv } from "@azimuth/experiments/report/results-csv.ts";
 import { spreadLegend, type AnyResults, type AnyRun } from "@azimuth/experiments/report/results.ts";
 import { createRealRandom } from "@azimuth/foundation/real-random.ts";
 import type { ClusterOptions } from "@azimuth/operator/options.ts";
-import { CommandError } from "../command-error.ts";
-import type { CommandContext } from "../context.ts";
-import { checking } from "../experiments/experiment-files.ts";
-import { answerLines, measuresTable } from "../experiments/results-text.ts";
-import { projectSecrets } from "../project-secrets.ts";
+import { CommandError } from "../../command-error.ts";
+import type { CommandContext } from "../../context.ts";
+import { checking } from "../../experiments/experiment-files.ts";
+import { answerLines, measuresTable } from "../../experiments/results-text.ts";
+import { projectSecrets } from "../../project-secrets.ts";
 import { comparedResults, comparisonHtml } from "./comparison-report.ts";
 import { comparisonText } from "./comparison-text.ts";
-import type { MoveEarlier } from "./earlier-reports.ts";
-import { earlierReportsAt, exitCodes, fileNameOf, withReports, writeComparison, writeFiles } from "./report-files.ts";
-import { reportPathOf, withCommandLine, type RunDrill } from "./run-drill.ts";
-import { runSweep, type RealSweep, type SweepPoint } from "./run-sweep.ts";
+import type { MoveEarlier } from "../earlier-reports.ts";
+import { earlierReportsAt, exitCodes, fileNameOf, withReports, writeComparison, writeFiles } from "../report-files.ts";
+import { reportPathOf, withCommandLine, type RunDrill } from "../run-drill.ts";
+import { runSweep, type RealSweep, type SweepPoint } from "../run-sweep.ts";
 import { seriesName } from "./saved-runs.ts";
 
 export interface ComparisonPlan extends Pick<RealSweep, "options" | "shared"> {

@@ -8,13 +8,13 @@ import { savedComparisonName } from "@azimuth/drills/judge/compare/saved-report.
 import { measuredRuns, type VariantRuns } from "@azimuth/drills/judge/compare/variant-runs.ts";
 import { visible } from "@azimuth/harness/data/item.ts";
 import { variantsMax } from "@azimuth/runs/sweep/vary-fields.ts";
-import { CommandError } from "../command-error.ts";
-import { jsonText, type CommandContext } from "../context.ts";
-import { answerLines } from "../experiments/results-text.ts";
+import { CommandError } from "../../command-error.ts";
+import { jsonText, type CommandContext } from "../../context.ts";
+import { answerLines } from "../../experiments/results-text.ts";
 import { comparedResults, comparisonHtml } from "./comparison-report.ts";
 import { comparisonText } from "./comparison-text.ts";
-import { fileNameOf, keepEarlierReports, reportsFolder, takeReports, writeComparison } from "./report-files.ts";
-import type { ReportName } from "./report-names.ts";
+import { fileNameOf, keepEarlierReports, reportsFolder, takeReports, writeComparison } from "../report-files.ts";
+import type { ReportName } from "../report-names.ts";
 import { distinctRuns, isFolderAt, readReport, seriesIn, seriesName } from "./saved-runs.ts";
 
 export interface CompareReports {

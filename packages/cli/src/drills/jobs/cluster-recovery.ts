@@ -3,7 +3,7 @@
 import { shortListText } from "@azimuth/foundation/text/words.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
 import type { ClusterStatus, RegionDetails } from "@azimuth/operator/cluster-status.ts";
-import { CommandError } from "../command-error.ts";
+import { CommandError } from "../../command-error.ts";
 
 /** Returns early if it is interrupted. Throws a CommandError if the cluster does not recover. */
 export type AwaitRecovery = (isInterrupted: () => boolean) => Promise<void>;

@@ -1,6 +1,6 @@
 // Lists the drills that the arguments of `drill run` name. A folder may also have table definitions, a compose file or
-// settings, so a file in it counts only if it has a field that only a drill has. It need not be valid: a drill with a
-// mistake is reported, and not left out.
+// settings, so a file in it counts only if it has a field that only a drill has. It need not be valid: a drill with an
+// error is reported, and not left out.
 import { readdirSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { isFolder } from "@azimuth/foundation/disk/real-own-folders.ts";
@@ -9,9 +9,9 @@ import { listText } from "@azimuth/foundation/text/words.ts";
 import { withLineFeeds } from "@azimuth/runs/file/white-space.ts";
 import { readYamlFile } from "@azimuth/runs/file/yaml-file.ts";
 import { isMap } from "yaml";
-import { CommandError } from "../command-error.ts";
-import type { CommandContext } from "../context.ts";
-import { readTextFile, unreadable } from "../read-file.ts";
+import { CommandError } from "../../command-error.ts";
+import type { CommandContext } from "../../context.ts";
+import { readTextFile, unreadable } from "../../read-file.ts";
 
 const drillFields = ["steps", "assertions", "claims", "load", "steady", "recovery", "variants", "vary"];
 const templateFields = ["stopConditions", "experimentTemplate"];

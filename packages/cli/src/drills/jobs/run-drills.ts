@@ -16,24 +16,24 @@ import { countText } from "@azimuth/foundation/text/words.ts";
 import { visible } from "@azimuth/harness/data/item.ts";
 import { painter } from "@azimuth/harness/report/terminal-colours.ts";
 import { junitXml } from "@azimuth/problems/junit-xml.ts";
-import { connect } from "../cluster/cluster-client.ts";
-import { CommandError } from "../command-error.ts";
-import type { CommandContext } from "../context.ts";
-import { describeError } from "../describe-error.ts";
-import { checking } from "../experiments/experiment-files.ts";
-import { projectSecrets } from "../project-secrets.ts";
-import { onInterrupt } from "../terminal/on-interrupt.ts";
-import { textTable } from "../text-table.ts";
-import { onSomeCluster, usesRunningCluster } from "./choose-cluster.ts";
+import { connect } from "../../cluster/cluster-client.ts";
+import { CommandError } from "../../command-error.ts";
+import type { CommandContext } from "../../context.ts";
+import { describeError } from "../../describe-error.ts";
+import { checking } from "../../experiments/experiment-files.ts";
+import { projectSecrets } from "../../project-secrets.ts";
+import { onInterrupt } from "../../terminal/on-interrupt.ts";
+import { textTable } from "../../text-table.ts";
+import { onSomeCluster, usesRunningCluster } from "../choose-cluster.ts";
 import { recoveryWatch, type AwaitRecovery } from "./cluster-recovery.ts";
-import { outcomeColours } from "./comparison-text.ts";
-import { findDrill, findServiceDrill } from "./drill-files.ts";
+import { outcomeColours } from "../compare/comparison-text.ts";
+import { findDrill, findServiceDrill } from "../drill-files.ts";
 import { drillsNamed } from "./drill-folders.ts";
-import { exitCodes, keepEarlierReports, reportsFolder, takeReports, writeFiles } from "./report-files.ts";
-import type { ReportName } from "./report-names.ts";
-import { checkComparison, runAndCompare } from "./run-comparison.ts";
-import { checkDrill, inComposeProject, reportPathOf, runOnce, withCommandLine, type RunDrill } from "./run-drill.ts";
-import { seriesIn } from "./saved-runs.ts";
+import { exitCodes, keepEarlierReports, reportsFolder, takeReports, writeFiles } from "../report-files.ts";
+import type { ReportName } from "../report-names.ts";
+import { checkComparison, runAndCompare } from "../compare/run-comparison.ts";
+import { checkDrill, inComposeProject, reportPathOf, runOnce, withCommandLine, type RunDrill } from "../run-drill.ts";
+import { seriesIn } from "../compare/saved-runs.ts";
 
 export interface RunDrills extends RunDrill {
   /** The drills and folders after the first, which is `file`. */
@@ -219,5 +219,6 @@ function summaryText(
   const table = textTable(["drill", "verdict", "runs", ...(hasBaseline ? ["baseline"] : []), "report"], rows);
   const open = baselines.filter((text) => text === baselineWords.untested).length;
   const gap = open === 0 ? "" : `; the baseline cannot tell for ${open}`;
-  return `${table}\n\n${countText(results.length, "drill")}: ${word(outcome)} (${outcomesText({ runs: results })})${gap}.\n`;
+  const counts = outcomesText({ runs: results });
+  return `${table}\n\n${countText(results.length, "drill")}: ${word(outcome)} (${counts})${gap}.\n`;
 }

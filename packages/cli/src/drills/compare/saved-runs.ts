@@ -6,9 +6,9 @@ import { differingConditions, type RunSummary } from "@azimuth/drills/judge/comp
 import { readSavedReport, type SavedReport } from "@azimuth/drills/judge/compare/saved-report.ts";
 import { measuredRuns, type VariantRuns } from "@azimuth/drills/judge/compare/variant-runs.ts";
 import { fileBytesMax } from "@azimuth/foundation/real-input-file.ts";
-import { CommandError } from "../command-error.ts";
-import { readTextFile, unreadable } from "../read-file.ts";
-import { earlierSuffix } from "./earlier-reports.ts";
+import { CommandError } from "../../command-error.ts";
+import { readTextFile, unreadable } from "../../read-file.ts";
+import { earlierSuffix } from "../earlier-reports.ts";
 
 /** A download may add a folder, and the runs of a comparison are two folders deep. */
 const depthMax = 2;

@@ -12,6 +12,7 @@ import { findingTypes } from "@azimuth/drills/spec/ignore-rules.ts";
 import { catalogEntries } from "@azimuth/faults/catalog.ts";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
+import { tableInputOf } from "@azimuth/runs/loads/load.ts";
 import { eventually } from "../wait.ts";
 import { description, documentedRoutes, OpenApiClient, type Validated } from "./openapi-client.ts";
 
@@ -299,7 +300,11 @@ test("a verdict passes only with evidence, and knows faults that were healed at 
 
 test("a verdict says so if the load exceeded a capacity that was not enforced, and the next one does not", async () => {
   const ProvisionedThroughput = { ReadCapacityUnits: 100, WriteCapacityUnits: 1 };
-  await db.createTable({ ...orders, TableName: "Small", BillingMode: "PROVISIONED", ProvisionedThroughput });
+  await db.createTable({
+    ...tableInputOf("Small", ["id", "line"]),
+    BillingMode: "PROVISIONED",
+    ProvisionedThroughput,
+  });
   const Item = { ...keyOf("a"), text: { S: "x".repeat(200_000) } };
   let id = await observe();
   await api.post("/api/faults", { kind: "responses", effect: "late", ms: 1 });

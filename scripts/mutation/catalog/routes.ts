@@ -54,7 +54,7 @@ const rows: readonly Row[] = [
     "writesMin < 0",
     scripted,
   ],
-  ["accuse a repeated POST", `${checks}/check-items.ts`, "isProven && !isAllowed", "isProven", scripted],
+  ["accuse a repeated POST", `${checks}/judge-deviations.ts`, "if (mayBeRepeated(member))", "if (false)", scripted],
   [
     "accuse a worker that is still making progress",
     `${checks}/check-items.ts`,

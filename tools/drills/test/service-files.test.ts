@@ -84,7 +84,7 @@ test("a drill with a service always asserts something about its users, and about
   const both = "assertions: [errors: 0%]\nserviceAssertions: [user errors: 1%, lost: 0]";
   assert.deepEqual([both, `${reading}${both}`, `${writing}${both}`].map(kindsOf), [
     "errors",
-    "userErrors",
+    "userErrors,lost",
     "userErrors,lost",
   ]);
 });

@@ -83,7 +83,9 @@ export function judgeUsers(given: UsersInput): UsersJudgment {
     checkedInstances,
     verified: record.isVerified ? routes.verified : null,
   };
-  const own = isComplete ? selectAssertions(input) : [];
+  const { own = [], omitted = [] } = Object.groupBy(isComplete ? selectAssertions(input) : [], (each) =>
+    each.kind === "lost" && each.isOptional && !hasEvidenceOfLosses(users) ? "omitted" : "own",
+  );
   const overload = measureOverload(record, { requests, causeByRequest, faults, times });
   const judged = own.map((assertion) => judgeAssertion(assertion, evidence, overload));
   const hasFailed = judged.some(({ result }) => result.result === "failed");
@@ -120,6 +122,7 @@ export function judgeUsers(given: UsersInput): UsersJudgment {
     ],
     notes: [
       ...(reach?.unused.map(unusedText) ?? []),
+      ...(omitted.length > 0 ? ['The assertion "lost" was not checked, because no write was traced or verified.'] : []),
       ...bypass.notes,
       ...(hasCallsBetweenPrograms && input.routedCalls === 0 ? ["No program made a DynamoDB call."] : []),
       ...describeLimits(drill, summary),
@@ -159,6 +162,10 @@ function selectAssertions({ drill, record }: UsersInput) {
   const assertions = drill.assertions.filter(isUserAssertion);
   // Nothing is known about the processes of a service that was already running.
   return assertions.filter(({ kind }) => kind !== "crashes" || !drill.isScenario || record.instances.length > 0);
+}
+
+function hasEvidenceOfLosses({ losses }: UsersSummary): boolean {
+  return losses !== undefined && losses.acknowledged + losses.undecided > 0;
 }
 
 /** A service with a fixed endpoint reaches the cluster directly, where faults on an instance's link cannot act. */

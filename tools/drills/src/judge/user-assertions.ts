@@ -8,11 +8,14 @@ import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
 import type { AssertionResult } from "../evidence/assertion-result.ts";
 import type { DrillTimes } from "../evidence/drill-times.ts";
 import { durationOf } from "../measure/raised-latency.ts";
+import { countLosses } from "../measure/routes/count-losses.ts";
+import type { Undecided } from "../measure/routes/route-finding.ts";
 import { summarizeVerification, type Verified } from "../measure/routes/verification.ts";
 import { timeoutFailures, withoutHealthyInstance } from "../measure/users/find-causes.ts";
 import { countsOf } from "../measure/users/measure-users.ts";
+import { measureUserOutages } from "../measure/users/user-outage.ts";
 import { measureRecovery } from "../measure/users/user-recovery.ts";
-import type { UsersSummary } from "../measure/users/users-summary.ts";
+import type { UserOutage, UsersSummary } from "../measure/users/users-summary.ts";
 import type { Assertion, UserAssertion } from "../spec/drill.ts";
 import { quietMs, routeCountMin } from "../spec/thresholds.ts";
 import { countExposed, resultOfShare } from "./exposure.ts";
@@ -71,9 +74,13 @@ export function checkRouteFindings(
     .filter(({ count }) => count > 0);
   // A request can be compared in both ways, and one with a finding has been compared.
   const examined = { count: Math.max(totalOf(errors), ...counts.map(({ count }) => count)), unit: "request" };
+  // `findings` allows no loss.
+  const holds = totalOf(errors) <= allowed && errors.every(({ type }) => type !== "lost");
+  const reasons = undecidedOf(checks).map(({ reason }) => reason);
+  if (holds && reasons.length > 0) return [untested(name, reasons.join("; "))];
   if (errors.length > 0) {
     const totals = [...Map.groupBy(errors, ({ type }) => type)].map(([type, own]) => `${totalOf(own)} ${type}`);
-    return [resultOf(name, totalOf(errors) <= allowed, totals.join(", "), examined)];
+    return [resultOf(name, holds, totals.join(", "), examined)];
   }
   const compared = counts.map(({ subject, count }) => `the ${subject} of ${count}`).join(" and ");
   const other = findings.some(({ level }) => level === "error") ? ", apart from the lost ones" : "";
@@ -166,7 +173,10 @@ function checkOutage(msMax: number, { requests, times, hasFaults }: UserEvidence
   if (hasFaults && !requests.some(({ began, ended }) => ended >= times.faultsBegan && began < times.faultsEnded)) {
     return untested(name, "no request arrived during the faults");
   }
-  const { outage } = measureRecovery(requests, times);
+  const { outage, doubtful } = measureUserOutages(requests, times);
+  if (doubtful !== undefined && doubtful.ms > msMax && (outage?.ms ?? 0) <= msMax) {
+    return untested(name, `the requests were too few to tell whether ${userOutageText(doubtful)}; raise the rate`);
+  }
   const exposed = countExposed(requests, "request", { times, hasFaults });
   if (outage === null) return resultOf(name, true, "they failed no more often than in the steady state", exposed);
   const afterMs = outage.began + outage.ms - times.faultsEnded;
@@ -177,7 +187,11 @@ function checkOutage(msMax: number, { requests, times, hasFaults }: UserEvidence
       : afterMs > -2 * quietMs && outage.ms > msMax
         ? ", until the last fault ended"
         : "";
-  return resultOf(name, outage.ms <= msMax, `they failed for ${durationText(outage.ms)}${end}`, exposed);
+  return resultOf(name, outage.ms <= msMax, userOutageText(outage) + end, exposed);
+}
+
+function userOutageText({ route, isOfKey, ms }: UserOutage): string {
+  return `${route === undefined ? "they" : isOfKey ? `one key of ${route}` : route} failed for ${durationText(ms)}`;
 }
 
 function checkRecovery(msMax: number, { requests, times, hasFaults, absence }: UserEvidence): AssertionResult {
@@ -201,18 +215,12 @@ function checkRecovery(msMax: number, { requests, times, hasFaults, absence }: U
     : failed(name, `not recovered when the drill ended; ${state}`);
 }
 
-/** A route's loss is the larger of what its verification and its items show. */
 function checkLost(requestsMax: number, { verified, findings, checks }: UserEvidence): AssertionResult {
   const name =
     requestsMax === 0 ? "no acknowledged request is lost" : `at most ${requestsMax} acknowledged requests are lost`;
-  const byRoute = Map.groupBy(verified ?? [], ({ request }) => request.name);
-  const traced = checks.filter(({ subject, checked }) => subject === "items" && checked > 0);
-  let [acknowledged, lost] = [0, 0];
-  const losses = findings.filter(({ type, level }) => type === "lost" && level === "error");
-  for (const route of new Set([...byRoute.keys(), ...[...traced, ...losses].map((each) => each.route)])) {
-    const [own, found] = [byRoute.get(route) ?? [], losses.filter((each) => each.route === route)];
-    acknowledged += Math.max(own.length, traced.find((each) => each.route === route)?.checked ?? found[0]?.of ?? 0);
-    lost += Math.max(own.filter(({ fate }) => fate === "lost").length, totalOf(found));
+  const { acknowledged, lost, undecided } = countLosses(verified ?? [], { findings, checks });
+  if (lost <= requestsMax && lost + undecided > requestsMax) {
+    return untested(name, undecidedOf(checks).find(({ missing }) => missing > 0)?.reason ?? "");
   }
   if (acknowledged === 0) return untested(name, "no request with `verify` was acknowledged, and no item was traced");
   const { unverified, problem } = summarizeVerification(verified ?? []);
@@ -224,4 +232,8 @@ function checkLost(requestsMax: number, { verified, findings, checks }: UserEvid
   }
   const actual = `${lost} of ${acknowledged} ${lost === 1 ? "was" : "were"} lost`;
   return resultOf(name, lost <= requestsMax, actual, { count: acknowledged - unverified, unit: "verified request" });
+}
+
+function undecidedOf(checks: UserEvidence["checks"]): readonly Undecided[] {
+  return checks.flatMap(({ undecided = [] }) => undecided);
 }

@@ -34,7 +34,7 @@ export function reportJunit(verdict: DrillVerdict): string {
     userP99Ms: users?.p99Ms,
     userOutageMs: users && (users.outage?.ms ?? 0),
     userRecoveryMs: users?.recoveryMs,
-    lostRequests: users?.verification?.lost,
+    lostRequests: users?.losses?.acknowledged ? users.losses.lost : users?.verification?.lost,
   }).flatMap(([name, value]) => (typeof value === "number" ? [[name, Math.round(value)]] : []));
   return junitXml({
     title: "azimuth drills",

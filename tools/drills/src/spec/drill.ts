@@ -179,7 +179,8 @@ export type UserAssertion = {
   | { readonly kind: "userLatency"; readonly percentile: number; readonly msMax: number }
   | { readonly kind: "userOutage"; readonly msMax: number }
   | { readonly kind: "userRecovery"; readonly msMax: number }
-  | { readonly kind: "lost"; readonly requestsMax: number }
+  /** An optional one is left out, with a note, if no request of the traffic can be traced or verified. */
+  | { readonly kind: "lost"; readonly requestsMax: number; readonly isOptional?: true }
   | { readonly kind: "noHealthyInstance"; readonly requestsMax: number }
   | { readonly kind: "crashes"; readonly max: number }
 );

@@ -47,8 +47,9 @@ export function withServiceAssertions({ serviceAssertions, ...given }: Drill): D
   const failoverMs = failoverMsOf(drill);
   // A drill that is written for any service cannot know whether its traffic can be verified.
   const chosen =
-    serviceAssertions?.filter(({ kind }) => kind !== "lost" || verifies).map((each) => allowingFor(failoverMs, each)) ??
-    drill.assertions;
+    serviceAssertions?.map((each): Assertion =>
+      each.kind === "lost" && !verifies ? { ...each, isOptional: true } : allowingFor(failoverMs, each),
+    ) ?? drill.assertions;
   const concernsUsers = chosen.some(
     (each) => isUserAssertion(each) && each.kind !== "lost" && each.route === undefined,
   );
@@ -149,7 +150,7 @@ export function findServiceProblem(drill: Drill): string | undefined {
   );
   if (unknown !== undefined) return `The traffic has no route ${unknown.route}; there are ${routes?.join(", ")}.`;
   if (
-    assertions.some(({ kind }) => kind === "lost") &&
+    assertions.some((each) => each.kind === "lost" && !each.isOptional) &&
     !hasVerification(drill) &&
     isGenerated(traffic) &&
     allRequestsOf(traffic).every(isReadingRequest)

@@ -37,20 +37,16 @@ export const raisedP90Factor = 1.5;
 
 // Outage and recovery
 
-/** A shorter time without a successful response is a slow request, not an outage. */
-export const outageMsMin = 250;
-/** A series of failures is an outage if random errors would give a run such a series less often than this. */
-export const outageChanceMax = 0.002;
-/** Up to this chance, it may still have been one. */
-export const doubtfulOutageChanceMax = 0.05;
+export {
+  doubtfulOutageChanceMax,
+  outageAttemptsMin,
+  outageChanceMax,
+  outageMsMin,
+} from "@azimuth/runs/measures/outage-thresholds.ts";
 /** The rate of random errors is estimated from the calls during the series, and this many on one side of it. */
 export const outageNeighbours = [4, 20];
 /** A second estimate uses the failures within this multiple of the series' duration on both sides. */
 export const outageMarginFactor = 2;
-/** Fewer failures in a row may come from a rate of errors that is too low to estimate. */
-export const outageAttemptsMin = 3;
-/** A pause between two failed calls does not count if it would be a larger share of the outage. */
-export const outageIdleShareMax = 2 / 3;
 /** The calls in this first and last share of an outage do not show what it affected. */
 export const outageEdgeShare = 0.2;
 /** This long without a failed or slow call counts as recovered. */
@@ -141,6 +137,11 @@ export const explainedShareMin = 0.8;
 export const explainedCountMin = 3;
 /** One run of differences in a calm time is tolerated for this many others, because a busy machine causes some. */
 export const othersPerCalmRun = 10;
+/** A difference that also occurs in calm times counts if it is this many times as frequent after a fault. */
+export const concentrationFactorMin = 3;
+/** Chance must explain that less often than this. Up to the second value, the check is undecided. */
+export const concentrationChanceMax = 0.002;
+export const doubtfulConcentrationChanceMax = 0.02;
 /** Pages vary, so one is wrong only if it is smaller than the smallest of the steady state by this factor. */
 export const pageSizeFactor = 4;
 /** A path has a fixed choice of texts if it has at most this many, and each of them more than once. */

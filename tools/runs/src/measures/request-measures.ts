@@ -121,7 +121,8 @@ export const requestMeasures = {
     unit: "ms",
     period: "measured",
     needs: ["requests", "events", "partitionOf"],
-    meaning: "the longest time for which a partition had no leader, or had writes and acknowledged none",
+    meaning:
+      "the longest time for which a partition had no leader, or a partition or a key acknowledged none of its writes",
     of: writeOutageOf,
   }),
   stalePercent: defineMeasure({

@@ -1,6 +1,7 @@
 // Finds the periods in which requests waited or failed, and none succeeded. All outages of DynamoDB calls, real or
 // simulated, are measured from these.
 import type { Period } from "../record/run-record.ts";
+import { outageIdleMsMax, outageIdleShareMax } from "./outage-thresholds.ts";
 
 export interface UnservedPeriod<Request> extends Period {
   /** The requests that began in it, in that order. */
@@ -29,4 +30,21 @@ export function findUnservedPeriods<Request extends Period & { readonly hasSucce
     open.requests.push(request);
   }
   return periods;
+}
+
+/** Returns the parts before and after a time without calls that is most of the period, if there is one. */
+export function splitAtIdleTime<Request extends Period>(
+  period: UnservedPeriod<Request>,
+): readonly UnservedPeriod<Request>[] | undefined {
+  const { began, ended, requests } = period;
+  const idleMsMax = Math.max(outageIdleMsMax, outageIdleShareMax * (ended - began));
+  let busyUntil = began;
+  for (const [at, access] of requests.entries()) {
+    if (access.began - busyUntil > idleMsMax) {
+      const before = { began, ended: busyUntil, requests: requests.slice(0, at) };
+      return [before, { began: access.began, ended, requests: requests.slice(at) }];
+    }
+    busyUntil = Math.max(busyUntil, access.ended);
+  }
+  return undefined;
 }

@@ -81,8 +81,8 @@ export const verdictMeasures = {
     period: "run",
     needs: ["users"],
     meaning: "the number of acknowledged requests whose effect is missing",
-    of: ({ users }) => users.verification?.lost ?? null,
-    isLowerBound: ({ users }) => (users.verification?.unverified ?? 0) > 0,
+    of: ({ users }) => (users.losses?.acknowledged ? users.losses.lost : (users.verification?.lost ?? null)),
+    isLowerBound: ({ users }) => (users.verification?.unverified ?? 0) + (users.losses?.undecided ?? 0) > 0,
   }),
   userP50Ms: defineMeasure({
     label: "users' p50 latency",

@@ -1,9 +1,10 @@
 // Measures for how long a partition accepted no writes. The time without a leader counts whether or not a write met it,
-// and writes that still wait or fail afterwards prolong it.
+// and writes that still wait or fail afterwards prolong it. A single key that accepted no writes counts too.
 import type { RecordedRequest } from "../record/recorded-request.ts";
 import type { Evidence, Period, Schedule } from "../record/run-record.ts";
 import { durationOf, maxOf } from "./arithmetic.ts";
 import { never } from "./measure.ts";
+import { findUnavailableKeys } from "./unavailable-keys.ts";
 import { findUnservedPeriods } from "./unserved-periods.ts";
 
 export function writeOutageOf(record: Schedule & Pick<Evidence, "requests" | "partitionOf" | "events">): number | null {
@@ -21,14 +22,32 @@ export function writeOutageOf(record: Schedule & Pick<Evidence, "requests" | "pa
     .map(({ partition, began, ended }) => ({ partition, began: Math.max(began, measuredFrom), ended: ended ?? never }))
     .filter(({ began, ended }) => began < ended);
   const partitions = new Set([...writesByPartition.keys(), ...periods.map(({ partition }) => partition)]);
-  return maxOf(
-    [...partitions].map((partition) =>
-      outageOf(
-        writesByPartition.get(partition)?.map(({ request }) => request) ?? [],
-        periods.filter((period) => period.partition === partition),
-      ),
+  const ofPartitions = [...partitions].map((partition) =>
+    outageOf(
+      writesByPartition.get(partition)?.map(({ request }) => request) ?? [],
+      periods.filter((period) => period.partition === partition),
     ),
   );
+  return maxOf([...ofPartitions, ...outagesOfKeys(requests, partitionOf)]);
+}
+
+function outagesOfKeys(requests: readonly RecordedRequest[], partitionOf: Evidence["partitionOf"]): readonly number[] {
+  const attempts = requests
+    .filter(({ kind }) => kind === "write")
+    .flatMap(({ operation, items, attempts: own }) => {
+      const itemByKey = new Map(items.map((item) => [`${item.table} ${item.key}`, item]));
+      const keys = [...itemByKey].map(([key, item]) => ({ key, partition: `${item.table} ${partitionOf(item)}` }));
+      return own.map(({ began, ended, outcome }) => ({
+        began,
+        ended,
+        keys,
+        operation,
+        hasSucceeded: outcome === "completed",
+      }));
+    });
+  return findUnavailableKeys(attempts)
+    .outages.filter(({ isDoubtful }) => !isDoubtful)
+    .map(durationOf);
 }
 
 /** Returns the longest outage of one partition. */

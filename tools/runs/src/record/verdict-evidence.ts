@@ -16,6 +16,7 @@ export interface VerdictEvidence {
     readonly failed: number;
     readonly outage: { readonly ms: number; readonly isOngoing?: boolean } | null;
     readonly verification: { readonly lost: number; readonly unverified: number } | null;
+    readonly losses?: Readonly<Record<"acknowledged" | "lost" | "undecided", number>>;
   };
   readonly capacity: { readonly readUnits: number; readonly writeUnits: number };
   readonly findings: number;

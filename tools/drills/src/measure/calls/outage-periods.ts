@@ -1,6 +1,6 @@
 // Decides which periods without a success are outages. Random errors also fail several calls in a row, and between two
 // rare calls nothing is known, so a period needs either calls that waited through it or too many failures for chance.
-import { findUnservedPeriods, type UnservedPeriod } from "@azimuth/runs/measures/unserved-periods.ts";
+import { findUnservedPeriods, splitAtIdleTime, type UnservedPeriod } from "@azimuth/runs/measures/unserved-periods.ts";
 import type { Timed } from "../../evidence/drill-times.ts";
 import {
   aftermathMs,
@@ -8,11 +8,9 @@ import {
   outageAttemptsMin,
   outageChanceMax,
   outageEdgeShare,
-  outageIdleShareMax,
   outageMsMin,
   outageNeighbours,
   outageMarginFactor,
-  quietMs,
 } from "../../spec/thresholds.ts";
 import { durationOf } from "../raised-latency.ts";
 import { Times } from "../users/instance-activity.ts";
@@ -180,19 +178,4 @@ function waitsIn({ ended, requests }: Unserved, isWholeTable: boolean): readonly
     waits.filter((wait) => durationOf(wait) >= outageMsMin),
     () => false,
   );
-}
-
-/** Returns the parts before and after a time without calls that is most of the period, if there is one. */
-function splitAtIdleTime(period: Unserved): readonly Unserved[] | undefined {
-  const { began, ended, requests } = period;
-  const idleMsMax = Math.max(quietMs, outageIdleShareMax * durationOf(period));
-  let busyUntil = began;
-  for (const [at, access] of requests.entries()) {
-    if (access.began - busyUntil > idleMsMax) {
-      const before = { began, ended: busyUntil, requests: requests.slice(0, at) };
-      return [before, { began: access.began, ended, requests: requests.slice(at) }];
-    }
-    busyUntil = Math.max(busyUntil, access.ended);
-  }
-  return undefined;
 }

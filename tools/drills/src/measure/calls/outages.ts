@@ -1,18 +1,19 @@
 // Finds the longest outage of each table, and what it affected. A table is measured as a whole, by kind of operation,
-// by partition and by both, so that the calls that still succeed hide nothing. The records of earlier versions have no
-// partitions, and give only the first two.
+// by partition, by both, and by key, so that the calls that still succeed hide nothing.
 import { durationText } from "@azimuth/harness/duration.ts";
 import type { Timed } from "../../evidence/drill-times.ts";
 import type { Call } from "../../evidence/traffic/calls.ts";
 import type { Silence } from "../../evidence/traffic/segments.ts";
-import { quietMs } from "../../spec/thresholds.ts";
+import { outageMsMin, quietMs } from "../../spec/thresholds.ts";
 import { durationOf } from "../raised-latency.ts";
+import { findKeysOutages, type KeysOutage } from "./key-outages.ts";
 import { findOutagePeriods, findPossibleOutages, middleOf, overlap, type OutagePeriod } from "./outage-periods.ts";
 import {
   accessesOf,
   accessKinds,
   hasFailedOrWaited,
   isAffected,
+  isPartial,
   type Access,
   type AccessKind,
 } from "./table-accesses.ts";
@@ -24,7 +25,7 @@ export interface Outage {
   readonly since: number;
   /** The kinds of operation that it affected; absent if it affected every call to the table. */
   readonly operations?: readonly AccessKind[];
-  /** The share of the keys in use that the affected partitions hold; absent if no other partition served a call. */
+  /** The share of the keys in use that it affected; absent if no other key was served. */
   readonly keysPercent?: number;
   /** Present if all of its calls succeeded in the end. */
   readonly hasOnlyWaited?: true;
@@ -39,6 +40,8 @@ export interface Outages {
   readonly writeOutages?: readonly Outage[];
   /** A period without a success that is longer than every outage, but had too few calls to count as one. */
   readonly doubtfulOutage?: Outage;
+  /** A still longer period in which calls failed among successful ones, and their keys were not seen to recover. */
+  readonly unretriedFailures?: Outage;
 }
 
 interface Scope {
@@ -51,15 +54,37 @@ interface Scope {
 /** `unserved` are the periods in which no router ran. */
 export function findOutages(calls: readonly Call[], unserved: readonly Silence[], scope: Scope): Outages {
   const tables = [...groupByEach(calls, (call) => call.tables)]
-    .filter(([, own]) => unserved.length > 0 || own.some(({ attempts }) => attempts.some(hasFailedOrWaited)))
-    .map(([table, own]) => measureTable(table, accessesOf(table, own, unserved), scope));
+    .filter(([, own]) => unserved.length > 0 || own.some(({ attempts }) => attempts.some(isUnserved)))
+    .map(([table, own]) => withKeys(table, own, measureTable(table, accessesOf(table, own, unserved), scope), scope));
   const all = (name: keyof (typeof tables)[number]): readonly Outage[] =>
     tables.flatMap((each) => each[name] ?? []).sort((one, other) => other.ms - one.ms);
   const [outages, writeOutages, [doubtfulOutage]] = [all("longest"), all("ofWrites"), all("doubtful")];
+  const [unretriedFailures] = all("unretried");
   return {
     outages,
     ...(writeOutages.length > 0 && { writeOutages }),
     ...(doubtfulOutage && doubtfulOutage.ms > (outages[0]?.ms ?? 0) && { doubtfulOutage }),
+    ...(unretriedFailures && unretriedFailures.ms > (outages[0]?.ms ?? 0) && { unretriedFailures }),
+  };
+}
+
+function isUnserved(attempt: Call["attempts"][number]): boolean {
+  return hasFailedOrWaited(attempt) || isPartial(attempt);
+}
+
+/** The outage of a partition says more than that of its keys, which therefore must be clearly longer. */
+function withKeys(table: string, calls: readonly Call[], measured: ReturnType<typeof measureTable>, scope: Scope) {
+  const { certain, doubtful, unretried } = findKeysOutages(table, calls, scope);
+  const longerOf = (outage: Outage | undefined, ofKeys: KeysOutage | undefined): Outage | undefined => {
+    if (ofKeys === undefined || durationOf(ofKeys) < (outage?.ms ?? 0) + outageMsMin) return outage;
+    const { began, ended, ...extent } = ofKeys;
+    return { table, ms: ended - began, since: began, ...extent };
+  };
+  return {
+    ...measured,
+    longest: longerOf(measured.longest, certain),
+    doubtful: longerOf(measured.doubtful, doubtful),
+    unretried: longerOf(undefined, unretried),
   };
 }
 
@@ -119,13 +144,13 @@ function extentOf(period: OutagePeriod, accesses: readonly Access[]): Omit<Outag
     some.filter(({ kind }) => ownKinds.has(kind)).flatMap(partitionsOf);
   const available = new Set(partitionsIn(served));
   const lost = new Set(partitionsIn(affected).filter((partition) => !available.has(partition)));
-  const isPartial = lost.size > 0 && available.size > 0;
+  const hasOthers = lost.size > 0 && available.size > 0;
   const has = (some: readonly Access[], kind: AccessKind): boolean =>
     some.some(
-      (access) => access.kind === kind && (!isPartial || partitionsOf(access).some((partition) => lost.has(partition))),
+      (access) => access.kind === kind && (!hasOthers || partitionsOf(access).some((partition) => lost.has(partition))),
     );
   const operations = accessKinds.filter((kind) => ownKinds.has(kind) || (has(affected, kind) && !has(served, kind)));
-  if (!isPartial) return { operations, ...result };
+  if (!hasOthers) return { operations, ...result };
   const countKeys = (partitions: ReadonlySet<string>): number =>
     new Set(
       accesses

@@ -53,6 +53,11 @@ export function hasFailedOrWaited(attempt: RequestRecord): boolean {
   return isFailure(attempt) || durationOf(attempt) >= outageMsMin;
 }
 
+/** Whether it is a batch that has succeeded only in part. */
+export function isPartial({ operation, output = "" }: RequestRecord): boolean {
+  return operation.startsWith("Batch") && /"Unprocessed(Items|Keys)":\{"|"Error":\{"Code"/.test(output);
+}
+
 function accessOf(table: string, call: Call): Access {
   // The table has served a call even if its client missed the response and retried.
   const position = call.attempts.findIndex((attempt) => !isFailure(attempt));
@@ -75,7 +80,7 @@ function accessOf(table: string, call: Call): Access {
   };
 }
 
-function kindOf({ operation, input = "" }: RequestRecord): AccessKind | undefined {
+export function kindOf({ operation, input = "" }: RequestRecord): AccessKind | undefined {
   const kind = requestKindOf(operation, () => input);
   if (kind === "other") return undefined;
   if (kind === "write") return kind;
@@ -83,9 +88,9 @@ function kindOf({ operation, input = "" }: RequestRecord): AccessKind | undefine
 }
 
 function keysOf(table: string, request: RequestRecord): Access["keys"] {
-  const { operation, keys, partitions = [], region = "", output = "" } = request;
+  const { keys, partitions = [], region = "" } = request;
   // A batch that succeeds in part does not show that all its partitions are available.
-  if (operation.startsWith("Batch") && /"Unprocessed(Items|Keys)":\{"|"Error":\{"Code"/.test(output)) return [];
+  if (isPartial(request)) return [];
   // Tables of one name in several regions are told apart as "NAME in REGION".
   const [name] = table.split(" ");
   return partitions.flatMap((place, at) =>

@@ -1,21 +1,29 @@
 // Finds acknowledged requests whose items are lost, duplicated, changed or never completed, by comparing what each has
 // left in DynamoDB with what the requests of its route left in the steady state. What cannot be compared is reported
-// with the reason, and never counts as passed.
+// with the reason, and never counts as passed. irregular-items.ts judges the tables in which the steady state varies.
 import { durationText } from "@azimuth/harness/duration.ts";
 import { percentileOf } from "@azimuth/runs/measures/percentile.ts";
 import type { VerifyingRead } from "@azimuth/zonal-service/evidence.ts";
 import type { Timed } from "../../evidence/drill-times.ts";
 import type { StoredItems } from "../../evidence/service-record.ts";
 import type { TableDescription } from "../../evidence/traffic/table-definitions.ts";
-import { explainedShareMin, lagMarginMs, overdueLagFactor, slowWorkMs, steadyCountMin } from "../../spec/thresholds.ts";
+import { lagMarginMs, slowWorkMs, steadyCountMin } from "../../spec/thresholds.ts";
 import { isAccepted, type CheckContext, type CheckResult, type Symptom } from "./check-context.ts";
 import { checkFailedItems } from "./check-failed-items.ts";
-import { describeDeviation, explainDeviation, type Deviating } from "./describe-items.ts";
+import { describeDeviation, type Deviating } from "./describe-items.ts";
 import { overlaps } from "./impairments.ts";
+import {
+  checkIrregularTable,
+  declinedTestOf,
+  remedyOf,
+  unusualResponseTestOf,
+  type JudgedItems,
+} from "./irregular-items.ts";
 import { RouteNorm, stateOf, storedByAddressOf, type ItemState, type Route } from "./item-states.ts";
-import { listItemWrites, type ItemWrite } from "./item-writes.ts";
-import type { RouteCheck } from "./route-finding.ts";
-import { placed, runsOf, runsUnderFaults } from "./runs.ts";
+import { addressOf, listItemWrites, type ItemWrite } from "./item-writes.ts";
+import { judgeDeviations, type Comparison, type Judged } from "./judge-deviations.ts";
+import type { RouteCheck, Undecided } from "./route-finding.ts";
+import { placed } from "./runs.ts";
 import { firstOf, traceRequests, type Trace, type Traces } from "./traces.ts";
 
 export interface ItemEvidence {
@@ -72,7 +80,7 @@ interface Input {
 }
 
 function checkRoute(input: Input, traces: readonly Trace[]): ItemsResult {
-  const { context, traced, readState } = input;
+  const { context } = input;
   const { name } = (traces[0] as Trace).last;
   const result = (checked: number, unchecked: readonly string[], more?: Partial<RouteCheck> | false): ItemsResult => ({
     checks: [{ route: name, subject: "items", checked, unchecked, ...more }],
@@ -82,26 +90,24 @@ function checkRoute(input: Input, traces: readonly Trace[]): ItemsResult {
   });
   const acknowledged = traces.filter(({ last }) => last.result === "ok");
   if (acknowledged.length === 0) return result(0, ["no request was acknowledged"]);
-  if (
-    2 * acknowledged.filter(({ items }) => items.size > 0).length < countBefore(acknowledged, context) ||
-    acknowledged.every(({ items }) => items.size === 0)
-  ) {
-    return result(0, [
-      acknowledged.some(({ values }) => values.length > 0)
-        ? "no item contains a value of the requests or their responses"
-        : "the requests have no unique value, such as {id}",
-    ]);
+  if (!isTraceable(acknowledged, context)) {
+    const undecided = findUnstoredRoute(input, acknowledged);
+    const reason = acknowledged.some(({ values }) => values.length > 0)
+      ? "no item contains a value of the requests or their responses"
+      : "the requests have no unique value, such as {id}";
+    return result(0, [reason], undecided.length > 0 && { undecided });
   }
   const lagMs = lagOf(
     acknowledged.filter(
       (trace) =>
         trace.last.ended < context.times.faultsBegan &&
-        (trace.last.journey === undefined || !traced.isOvertaken(trace)),
+        (trace.last.journey === undefined || !input.traced.isOvertaken(trace)),
     ),
   );
-  const { states, unchecked } = usableStates(input, acknowledged, lagMs);
   const isSteady = ({ trace: { last, writes } }: ItemState): boolean =>
     Math.max(last.ended + lagMs, writes.at(-1)?.ended ?? 0) < context.times.faultsBegan && last.attempt === 1;
+  const usable = usableStates(input, acknowledged, lagMs);
+  const { states, unchecked } = withoutDeclined(usable, isSteady, acknowledged.length);
   const steady = states.filter(isSteady);
   if (steady.length < steadyCountMin) {
     const isSlow = lagMs > slowWorkMs;
@@ -118,28 +124,102 @@ function checkRoute(input: Input, traces: readonly Trace[]): ItemsResult {
       isSlow && { neededSteadyMs: Math.round(lagMs + 1.5 * steadyCountMin * gapMs) },
     );
   }
-  const norm = new RouteNorm(steady);
-  if (!norm.isUsable) return result(0, norm.varying.length > 0 ? norm.varying : ["later writes replace their values"]);
-  const route = { name, norm, normal: steady.at(-1) as ItemState, lagMs, checked: states.length };
-  const { findings, open, waiting } = judgeRoute(
-    input,
-    route,
-    states.filter((state) => !isSteady(state)),
+  return compareRoute(input, traces, { name, lagMs, states, steady, unchecked });
+}
+
+/** A read stores something only now and then, as when it fills a cache, and so promises nothing by it. */
+function isTraceable(acknowledged: readonly Trace[], context: CheckContext): boolean {
+  const storing = acknowledged.filter(({ items }) => items.size > 0);
+  const hasMost = storing.length > 0 && 2 * storing.length >= countBefore(acknowledged, context);
+  return hasMost || (storing[0]?.last.isRead !== true && countBefore(storing, context) > 0);
+}
+
+/** A route that promises to store may have dropped every write, unless untraced writes may be its own. */
+function findUnstoredRoute({ context, evidence, traced }: Input, traces: readonly Trace[]): readonly Undecided[] {
+  const promising = traces.filter(
+    ({ last, values, items }) =>
+      values.length > 0 &&
+      items.size === 0 &&
+      last.common === undefined &&
+      !last.isRead &&
+      !last.hasVerification &&
+      (last.status === 201 || last.isIdempotent === true),
   );
-  const failed = traces
-    .filter((trace) => trace.last.failure !== null && !traced.isOvertaken(trace))
-    .flatMap((trace) => readState(trace) ?? []);
-  const reason = input.stored.isSettled ? "a queue may still deliver the work of" : "a worker was still busy with";
-  return {
-    ...result(
-      states.length - waiting,
-      [...norm.varying, ...unchecked, ...(waiting === 0 ? [] : [`${reason} ${waiting} of them`])],
-      waiting > 0 && { isUnfinished: true },
+  const route = promising[0]?.last.name;
+  if (route === undefined || promising.length < steadyCountMin || evidence.blindSpans.length > 0) return [];
+  const untraced = traced.writes.filter((write) => write.isApplied && !traced.itemByAddress.has(addressOf(write)));
+  if (2 * untraced.length >= promising.length || isAccepted(context, { type: "lost", route, table: null })) return [];
+  const clause = `${promising.length} of ${traces.length} acknowledged ${route} wrote nothing to DynamoDB`;
+  return [{ missing: promising.length, reason: `${clause}; add \`verify\`, or, ${remedyOf("lost", route)}` }];
+}
+
+interface Usable {
+  readonly states: readonly ItemState[];
+  readonly unchecked: readonly string[];
+}
+
+function withoutDeclined(usable: Usable, isSteady: (state: ItemState) => boolean, total: number): Usable {
+  const isDeclined = declinedTestOf(usable.states.filter(isSteady));
+  const states = usable.states.filter(({ trace }) => !isDeclined(trace));
+  const count = usable.states.length - states.length;
+  const reason = `${count} of ${total} stored nothing, and got another response than those that did`;
+  return count === 0 ? usable : { states, unchecked: [...usable.unchecked, reason] };
+}
+
+function compareRoute(
+  input: Input,
+  traces: readonly Trace[],
+  compared: Usable & Pick<Route, "name" | "lagMs"> & { readonly steady: readonly ItemState[] },
+): ItemsResult {
+  const { context, traced, stored, readState } = input;
+  const { name, lagMs, states, steady, unchecked } = compared;
+  const [norm, early] = [new RouteNorm(steady), new Set(steady)];
+  const route = { name, norm, normal: steady.at(-1) as ItemState, lagMs, checked: states.length };
+  const later = states.filter((state) => !early.has(state));
+  const irregular = { name, states, steady, isBusy: !stored.isSettled, mayRedeliver: stored.mayRedeliver === true };
+  const results = [
+    judgeRoute(input, { context, route, states: later, hasUnusualResponse: unusualResponseTestOf(steady) }),
+    ...(route.normal.trace.last.isRead ? [] : norm.varyingTables).map((table) =>
+      checkIrregularTable(context, irregular, table),
     ),
+  ];
+  const findings = withoutRepeatedLosses(results.flatMap((each) => each.findings));
+  const undecided = results.flatMap((each) => each.undecided);
+  const waiting = Math.max(...results.map((each) => each.waiting));
+  const failed = traces
+    .filter((trace) => norm.isUsable && trace.last.failure !== null && !traced.isOvertaken(trace))
+    .flatMap((trace) => readState(trace) ?? []);
+  const reason = stored.isSettled ? "a queue may still deliver the work of" : "a worker was still busy with";
+  const isCompared = norm.isUsable || findings.length > 0;
+  const check: RouteCheck = {
+    route: name,
+    subject: "items",
+    checked: isCompared ? states.length - waiting : 0,
+    unchecked: [
+      ...(norm.isUsable || norm.varying.length > 0 ? norm.varying : ["later writes replace their values"]),
+      ...(isCompared ? unchecked : []),
+      ...(waiting === 0 ? [] : [`${reason} ${waiting} of them`]),
+    ],
+    ...(waiting > 0 && { isUnfinished: true }),
+    ...(undecided.length > 0 && { undecided }),
+  };
+  return {
+    checks: [check],
     findings: [...findings, ...checkFailedItems(context, route, failed, traces.length)],
-    hasOpenWork: open > 0,
+    hasOpenWork: results.some(({ open }) => open > 0),
     immediateRoutes: norm.isImmediate ? [name] : [],
   };
+}
+
+/** A request that has left nothing lacks an item in each table, but is lost only once. */
+function withoutRepeatedLosses(findings: readonly Symptom[]): readonly Symptom[] {
+  const seen = new Set<unknown>();
+  return findings.filter(({ type, level, examples }) => {
+    if (type !== "lost" || level !== "error") return true;
+    const isNew = examples.some(({ attempts }) => !seen.has(attempts));
+    for (const { attempts } of examples) seen.add(attempts);
+    return isNew;
+  });
 }
 
 function countBefore(traces: readonly Trace[], { times }: CheckContext): number {
@@ -157,11 +237,7 @@ function lagOf(steady: readonly Trace[]): number {
   return lagMs > 0 ? lagMs + lagMarginMs : 0;
 }
 
-function usableStates(
-  { evidence, traced, readState }: Input,
-  traces: readonly Trace[],
-  lagMs: number,
-): { readonly states: readonly ItemState[]; readonly unchecked: readonly string[] } {
+function usableStates({ evidence, traced, readState }: Input, traces: readonly Trace[], lagMs: number): Usable {
   const expiring = new Set(
     evidence.descriptions.filter(({ timeToLive }) => timeToLive).map(({ TableName }) => TableName),
   );
@@ -201,13 +277,8 @@ function usableStates(
   };
 }
 
-/** `open` is the number of requests that lack an item or a write, and `waiting` that of those which may yet get it. */
-function judgeRoute(
-  input: Input,
-  route: Route,
-  states: readonly ItemState[],
-): { readonly findings: readonly Symptom[]; readonly open: number; readonly waiting: number } {
-  const { context, stored } = input;
+function judgeRoute({ stored, traced }: Input, comparison: Comparison): JudgedItems {
+  const { context, route, states } = comparison;
   const isOpen = ({ deviation: { type } }: Deviating): boolean => type === "lost" || type === "never completed";
   const isWaiting = (member: Deviating): boolean =>
     stored.isSettled ? stored.mayRedeliver === true && member.deviation.type === "never completed" : isOpen(member);
@@ -225,7 +296,7 @@ function judgeRoute(
       members.filter((member) => !isWaiting(member)),
       ({ deviation: { type, table, path } }) => `${type} ${table} ${path}`,
     ).values(),
-  ].flatMap((own) => judgeDeviation(input, route, own));
+  ].flatMap((own) => judgeDeviations(comparison, own));
   const groups = Map.groupBy(
     judged,
     ({ level, member: { deviation } }) => `${level} ${deviation.type} ${deviation.table}`,
@@ -233,63 +304,22 @@ function judgeRoute(
   return {
     open: new Set(members.filter(isOpen).map(({ trace }) => trace)).size,
     waiting: new Set(members.filter(isWaiting).map(({ trace }) => trace)).size,
+    undecided: [...groups.values()].flatMap((own) => describeUndecided(route, own)),
     findings: [...groups.values()].map((own) =>
       describeDeviation(context, route, {
         level: own[0]?.level ?? "warning",
         members: own.map(({ member }) => member),
-        writes: input.traced.writes,
+        writes: traced.writes,
       }),
     ),
   };
 }
 
-function judgeDeviation(
-  { context }: Input,
-  route: Route,
-  all: readonly Deviating[],
-): readonly { readonly level: Symptom["level"]; readonly member: Deviating }[] {
-  const { impairments, times, tolerate } = context;
-  const { type, table, path } = (all[0] as Deviating).deviation;
-  // Later requests may do the work, so the last ones before the end of the traffic prove nothing.
-  const isDue = ({ trace }: Deviating): boolean =>
-    type !== "never completed" || trace.last.ended + overdueLagFactor * route.lagMs < times.ended;
-  const due = runsOf(all).filter(({ first }) => isDue(first));
-  const runs = runsUnderFaults(due, (first) => impairments.isCalm(spanOf(first, route)));
-  const members = runs.flatMap((run) => run.members);
-  const isExplained = (member: Deviating): boolean => explainDeviation(context, route, member) !== undefined;
-  if (type === "changed") {
-    if (members.length === 0 || members.filter(isExplained).length < explainedShareMin * members.length) {
-      tolerate(runs.some(({ isLasting }) => isLasting) ? "lasting-change" : "varies-anyway", `${table}.${path}`);
-      return [];
-    }
-  }
-  if (runs.length === 0) return due.flatMap((run) => run.members).map((member) => ({ level: "warning", member }));
-  const isProven = type !== "duplicated" || members.some(isExplained);
-  return members.map((member) => {
-    // Only an idempotent request promises that its user may repeat it.
-    const { attempt, isIdempotent } = member.trace.last;
-    const isAllowed = (type === "duplicated" || type === "changed") && attempt > 1 && isIdempotent !== true;
-    return { level: isProven && !isAllowed ? "error" : "warning", member };
-  });
-}
-
-/**
- * Returns the time in which a deviation arose. That of an item that was stored and is gone is the write that removed
- * it.
- */
-function spanOf({ trace, deviation }: Deviating, { lagMs }: Route): Timed {
-  const removal =
-    deviation.type !== "lost"
-      ? undefined
-      : [...trace.items.values()].flatMap(({ writes, lastWriteByTrace }) => {
-          const own = lastWriteByTrace.get(trace) as ItemWrite;
-          if (own.table !== deviation.table || !own.isApplied) return [];
-          return own.isDelete ? own : (writes.find(({ isApplied, began }) => isApplied && began > own.began) ?? []);
-        })[0];
-  return (
-    removal ?? {
-      began: firstOf(trace).began,
-      ended: Math.max(trace.last.ended + lagMs, trace.writes.at(-1)?.ended ?? 0),
-    }
-  );
+function describeUndecided({ name, checked }: Route, group: readonly Judged[]): readonly Undecided[] {
+  const members = group.flatMap(({ member, isUndecided }) => (isUndecided ? member : []));
+  if (members[0] === undefined) return [];
+  const { type, table, found } = members[0].deviation;
+  const { size } = new Set(members.map(({ trace }) => trace));
+  const clause = `${size} of ${checked} ${name} left ${found}, which no request did in the steady state`;
+  return [{ missing: type === "lost" ? size : 0, reason: `${clause}; ${remedyOf(type, name, table)}` }];
 }

@@ -5,6 +5,7 @@
 // - Another value or a new member is wrong only if nearly each such response had a bad call itself, and the usual
 //   value returned afterwards. One that lasts is wrong if it began with the route's first failed call.
 // - A page of an unusual size is wrong only if nearly each such response had a call that failed after its retries.
+// - A difference that also has other causes is wrong if it is far more frequent after a bad call.
 import { listText } from "@azimuth/foundation/text/words.ts";
 import { percentileOf } from "@azimuth/runs/measures/percentile.ts";
 import type { ResponseSummary, UserRequest } from "@azimuth/zonal-service/evidence.ts";
@@ -18,7 +19,7 @@ import {
 import { exitedStates } from "../users/instance-activity.ts";
 import { commonest, isAccepted, type CheckContext, type CheckResult, type Symptom } from "./check-context.ts";
 import { Norm, type Difference } from "./differences.ts";
-import { placed, runsOf, runsUnderFaults, type Placed } from "./runs.ts";
+import { concentrationTestOf, placed, runsOf, runsUnderFaults, type Placed } from "./runs.ts";
 
 type Answered = UserRequest & { readonly response: ResponseSummary };
 interface Member extends Placed {
@@ -39,7 +40,7 @@ export function checkResponses(context: CheckContext): CheckResult {
 }
 
 /** Some statuses say themselves that they failed. */
-function isAnswered(request: UserRequest): request is Answered {
+export function isAnswered(request: UserRequest): request is Answered {
   const { response, status } = request;
   return response !== undefined && status < 500 && ![307, 308, 408, 429].includes(status);
 }
@@ -49,8 +50,11 @@ function checkRoute(context: CheckContext, route: string, all: readonly Answered
     attempt === 1 || isRead === true ? "requests" : "repeated",
   );
   const { began, faultsBegan } = context.times;
-  const steady = requests.filter((request) => request.began >= began && request.ended < faultsBegan);
-  const later = requests.filter(({ ended }) => ended >= faultsBegan);
+  // A response whose own call failed does not show what is normal, whenever it came.
+  const { steady = [], later = [] } = Object.groupBy(
+    requests.filter((request) => request.began >= began || request.ended >= faultsBegan),
+    (request) => (request.ended < faultsBegan && !hasFailedCall(context, request) ? "steady" : "later"),
+  );
   if (steady.length < steadyCountMin) {
     const unchecked = [
       `the steady state had ${steady.length} of the ${steadyCountMin} responses that a comparison needs`,
@@ -66,7 +70,7 @@ function checkRoute(context: CheckContext, route: string, all: readonly Answered
     .filter(({ difference: { path } }) => !isAccepted(context, { type: "wrong", route, table: null, path }));
   const judged = [
     ...Map.groupBy(members, ({ difference }) => `${difference.kind} ${difference.path}`).values(),
-  ].flatMap((own) => judgeDifference(context, own, later));
+  ].flatMap((own) => judgeAmidOthers(context, own, later));
   const having = (level: Symptom["level"]) => judged.flatMap((each) => (each.level === level ? each.members : []));
   const wrong = new Set(having("error").map(({ request }) => request));
   // A repeated write may rightly be told that it has been seen before, but its user may not expect another result.
@@ -100,7 +104,7 @@ function checkRoute(context: CheckContext, route: string, all: readonly Answered
   };
 }
 
-function comparerOf(steady: readonly Answered[]): (request: Answered) => readonly Difference[] {
+export function comparerOf(steady: readonly Answered[]): (request: Answered) => readonly Difference[] {
   const statuses = new Set(steady.map(({ status }) => status));
   const samples = steady.map(({ response }) => response.facts).filter((facts) => facts !== null);
   const norm = samples.length === steady.length ? new Norm(samples) : undefined;
@@ -128,11 +132,35 @@ function comparerOf(steady: readonly Answered[]): (request: Answered) => readonl
   };
 }
 
+interface Judged {
+  readonly level: Symptom["level"];
+  readonly members: readonly Member[];
+}
+
+/** A second cause of a difference, or the service's usual variation, does not excuse the responses after a bad call. */
+function judgeAmidOthers(context: CheckContext, all: readonly Member[], later: readonly Answered[]): readonly Judged[] {
+  const tolerated: Parameters<CheckContext["tolerate"]>[] = [];
+  const judged = judgeDifference({ context, tolerate: (...applied) => void tolerated.push(applied) }, all, later);
+  const { kind, path } = (all[0] as Member).difference;
+  if (judged.every(({ level }) => level !== "error") && (path !== statusPath || kind === "loss")) {
+    // A slow call goes with a cache miss, so another value needs a call that failed.
+    const isExposed = ({ request }: Pick<Member, "request">): boolean =>
+      kind === "loss" ? explain(context, request, 0) !== undefined : hasFailedCall(context, request);
+    const samples = later.map((request) => ({ request }));
+    const { result, exposed } = concentrationTestOf(samples, isExposed)(runsOf(all).map(({ first }) => first));
+    if (result === "certain" && exposed.length >= explainedCountMin) {
+      return [{ level: "error", members: all.filter(isExposed) }];
+    }
+  }
+  for (const applied of tolerated) context.tolerate(...applied);
+  return judged;
+}
+
 function judgeDifference(
-  context: CheckContext,
+  { context, tolerate }: { readonly context: CheckContext } & Pick<CheckContext, "tolerate">,
   all: readonly Member[],
   later: readonly Answered[],
-): readonly { readonly level: Symptom["level"]; readonly members: readonly Member[] }[] {
+): readonly Judged[] {
   const {
     difference: { kind, path, isUncertain },
     request: { name: route },
@@ -154,7 +182,7 @@ function judgeDifference(
       : [{ level: length < explainedCountMin ? "warning" : "error", members }];
   }
   if (runs.length === 0 || isLasting) {
-    context.tolerate(runs.length === 0 ? "varies-anyway" : "lasting-change", subject);
+    tolerate(runs.length === 0 ? "varies-anyway" : "lasting-change", subject);
     return [];
   }
   const explained = members.filter(({ request }) => explain(context, request, 0) !== undefined);

@@ -20,7 +20,7 @@ const heldMs = 2_000;
 export function explainDeviation(
   { impairments }: CheckContext,
   { lagMs }: Route,
-  { trace, deviation: { type, table, workers = [] } }: Deviating,
+  { trace, deviation: { type, table, workers = [] } }: Pick<Deviating, "trace" | "deviation">,
 ): string | undefined {
   const { last, writes } = trace;
   const own = writes.filter((write) => write.table === table);
@@ -87,7 +87,8 @@ export function describeDeviation(
   const example = typical[0] as Deviating;
   const { type, table, found, usual } = example.deviation;
   const stop = type === "never completed" ? describeStop(context, table, writes) : undefined;
-  const isRepeated = level === "warning" && example.trace.last.attempt > 1;
+  const { attempt, isIdempotent } = example.trace.last;
+  const isRepeated = level === "warning" && attempt > 1 && isIdempotent !== true;
   const isVaried = distinct.some(({ deviation }) => deviation.found !== found);
   const sentences = [
     `${distinct.length} of ${route.checked} ${route.name} ` +

@@ -1,5 +1,5 @@
 // Describes what a request has left in DynamoDB, and how that deviates from what the requests of its route left in the
-// steady state. check-items.ts decides which deviations are findings.
+// steady state. judge-deviations.ts decides which deviations are findings.
 import { timesText } from "@azimuth/foundation/text/words.ts";
 import type { Item } from "@azimuth/harness/data/item.ts";
 import { percentileOf } from "@azimuth/runs/measures/percentile.ts";
@@ -91,7 +91,8 @@ export function stateOf(
 
 export class RouteNorm {
   readonly #norms: readonly TableNorm[];
-  /** A clause for each table in which the requests of the steady state left different numbers of items. */
+  /** The tables in which the requests of the steady state left different numbers of items, and a clause for each. */
+  readonly varyingTables: readonly string[];
   readonly varying: readonly string[];
 
   constructor(steady: readonly ItemState[]) {
@@ -99,15 +100,14 @@ export class RouteNorm {
     const countsOf = (table: string): readonly number[] => [
       ...new Set(steady.map(({ stateByTable }) => stateByTable.get(table)?.items.length ?? 0)),
     ];
-    this.varying = tables
-      .filter((table) => countsOf(table).length > 1)
-      .map(
-        (table) =>
-          `already in the steady state they left ${countsOf(table)
-            .toSorted((one, other) => one - other)
-            .slice(0, 3)
-            .join(" or ")} items in ${table}`,
-      );
+    this.varyingTables = tables.filter((table) => countsOf(table).length > 1);
+    this.varying = this.varyingTables.map(
+      (table) =>
+        `already in the steady state they left ${countsOf(table)
+          .toSorted((one, other) => one - other)
+          .slice(0, 3)
+          .join(" or ")} items in ${table}`,
+    );
     this.#norms = tables
       .filter((table) => countsOf(table).length === 1)
       .map((table) => normOf(table, steady))

@@ -49,6 +49,15 @@ export interface RouteCheck {
   readonly neededSteadyMs?: number;
   /** Present if a worker was still busy with some of the requests when their items were read. */
   readonly isUnfinished?: true;
+  /** Present if some requests differ in a way that may be damage. The drill cannot pass. */
+  readonly undecided?: readonly Undecided[];
+}
+
+export interface Undecided {
+  /** The number of acknowledged requests that may be lost. */
+  readonly missing: number;
+  /** A clause that says what differs, and how to get a verdict. */
+  readonly reason: string;
 }
 
 export interface Verification {

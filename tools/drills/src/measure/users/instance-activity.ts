@@ -1,5 +1,6 @@
 // Indexes what one instance of a service did during a drill, so that the evidence for any period is found in
 // logarithmic time. find-causes.ts asks it about each failed request.
+import { Times } from "@azimuth/runs/measures/times.ts";
 import type { InstancePeriod, InstanceState, RelayedCall, UserRequest } from "@azimuth/zonal-service/evidence.ts";
 import type { Timed } from "../../evidence/drill-times.ts";
 import { isThrottled } from "../../evidence/traffic/calls.ts";
@@ -21,28 +22,7 @@ export const unavailableStates: readonly InstanceState[] = [
   "resetting connections",
 ];
 
-/** A sorted list of times. */
-export class Times {
-  readonly #times: Float64Array;
-
-  constructor(times: readonly number[]) {
-    this.#times = Float64Array.from(times).sort();
-  }
-
-  countUntil(time: number): number {
-    let [low, high] = [0, this.#times.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((this.#times[middle] as number) <= time) low = middle + 1;
-      else high = middle;
-    }
-    return low;
-  }
-
-  countIn({ began, ended }: Timed): number {
-    return this.countUntil(ended) - this.countUntil(began);
-  }
-}
+export { Times };
 
 /** Periods that may overlap each other. */
 export class Spans {

@@ -12,6 +12,7 @@ import type { LoggedFault } from "../../evidence/logged-fault.ts";
 import type { ServiceRecord } from "../../evidence/service-record.ts";
 import { exitSlackMs } from "../../spec/thresholds.ts";
 import { durationOf } from "../raised-latency.ts";
+import { countLosses } from "../routes/count-losses.ts";
 import { staleSpansOf } from "../routes/impairments.ts";
 import type { Verification } from "../routes/route-finding.ts";
 import type { RoutesResult } from "../routes/routes-result.ts";
@@ -23,6 +24,7 @@ import { describeCauses, describeGroup } from "./describe-causes.ts";
 import { findCauses, type CauseGroup, type Causes } from "./find-causes.ts";
 import { isFailedCall, Spans } from "./instance-activity.ts";
 import { Sources, type SystemEvidence } from "./sources.ts";
+import { measureUserOutages } from "./user-outage.ts";
 import { measureRecovery } from "./user-recovery.ts";
 import type { LostSummary, UserCounts, UsersSummary, ZoneUsers } from "./users-summary.ts";
 
@@ -84,6 +86,7 @@ export function measureUsers(
   const users = {
     ...total,
     ...measureRecovery(requests, times, tolerate),
+    outage: measureUserOutages(requests, times).outage,
     before: countsOf(byPhase.before),
     during: countsOf(byPhase.during),
     after: countsOf(byPhase.after),
@@ -97,6 +100,7 @@ export function measureUsers(
     causes: describeCauses(evidence, causes),
     findings: routes.findings,
     checks: routes.checks,
+    losses: countLosses(record.isVerified ? routes.verified : [], routes),
     verification: record.isVerified ? summarizeLoss(summarizeVerification(routes.verified), periods, calls) : null,
     timeline: timelineOf(requests, times),
     states: periods

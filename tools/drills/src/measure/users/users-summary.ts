@@ -4,6 +4,7 @@ import type { TimeBucket } from "@azimuth/runs/report/timeline.ts";
 import type { InstancePeriod } from "@azimuth/zonal-service/evidence.ts";
 import type { InstanceResult } from "@azimuth/zonal-service/instances/instance.ts";
 import type { MachineLoad } from "@azimuth/zonal-service/machine-load.ts";
+import type { Losses } from "../routes/count-losses.ts";
 import type { LostRequest, RouteCheck, RouteFinding, Verification } from "../routes/route-finding.ts";
 import type { AwaitedDependency } from "./awaited-connections.ts";
 
@@ -24,6 +25,8 @@ export interface UsersSummary extends UserCounts, UserRecovery {
   readonly causes: readonly FailureGroup[];
   /** Null if no request has `verify`, or if the drill ended early. */
   readonly verification: LostSummary | null;
+  /** The losses that the verification and the items show together. Absent in the reports of earlier versions. */
+  readonly losses?: Losses;
   readonly timeline: readonly TimeBucket[];
   /** The periods in which an instance was not simply running and in rotation. */
   readonly states: readonly InstancePeriod[];
@@ -79,9 +82,18 @@ export interface RouteEvidence {
   readonly isFailing?: true;
 }
 
+export interface UserOutage {
+  readonly began: number;
+  readonly ms: number;
+  readonly isOngoing: boolean;
+  /** Present if it is the outage of one route, or with `isOfKey` of one value that its requests sent. */
+  readonly route?: string;
+  readonly isOfKey?: true;
+}
+
 export interface UserRecovery {
   /** The longest period in which users failed more often than in the steady state. */
-  readonly outage: { readonly began: number; readonly ms: number; readonly isOngoing: boolean } | null;
+  readonly outage: UserOutage | null;
   /** The time from the end of the last fault until errors and latency were as before; null if they never were. */
   readonly recoveryMs: number | null;
 }

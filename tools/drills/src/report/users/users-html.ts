@@ -4,7 +4,6 @@ import { escaped } from "@azimuth/harness/report/escape.ts";
 import { listHtml, type ResultLine } from "@azimuth/harness/report/html-page.ts";
 import { timelineHtml } from "@azimuth/runs/report/timeline-html.ts";
 import type { DrillVerdict } from "../../judge/drill-verdict.ts";
-import { totalOf } from "../../judge/user-assertions.ts";
 import type { RouteFinding } from "../../measure/routes/route-finding.ts";
 import type { FailureGroup, UsersSummary } from "../../measure/users/users-summary.ts";
 import { fixHtml, requestsHtml } from "../problems/problem-html.ts";
@@ -20,6 +19,7 @@ import {
   zoneColumns,
   zoneRecoveryNotes,
   zoneRow,
+  lossesOf,
 } from "./users-wording.ts";
 
 const findingsMax = 20;
@@ -76,17 +76,14 @@ function factsHtml({ faults, times }: DrillVerdict, users: UsersSummary): string
   const { requests, failed, outage, recoveryMs, verification } = users;
   const recovery =
     recoveryMs === null ? `over ${durationText(times.ended - times.faultsEnded)}` : durationText(recoveryMs);
-  const isTraced = users.checks.some(({ subject, checked }) => subject === "items" && checked > 0);
-  const lost = Math.max(
-    verification?.lost ?? 0,
-    totalOf(users.findings.filter(({ type, level }) => type === "lost" && level === "error")),
-  );
+  const { acknowledged, lost, undecided } = lossesOf(users);
+  const lostText = undecided > 0 ? `${lost} to ${lost + undecided}` : String(lost);
   const facts = [
     [String(requests), "requests"],
     [String(failed), "failed"],
     [outage === null ? "none" : `${outage.isOngoing ? "over " : ""}${durationText(outage.ms)}`, "longest outage"],
     ...(faults.length === 0 ? [] : [[recovery, "to recover"]]),
-    [verification === null && !isTraced ? "not checked" : String(lost), "acknowledged and lost"],
+    [verification === null && acknowledged + undecided === 0 ? "not checked" : lostText, "acknowledged and lost"],
   ];
   const entries = facts.map(([value, name]) => `<div><dt>${name}</dt><dd>${value}</dd></div>`);
   return `<dl class="facts">${entries.join("")}</dl>`;

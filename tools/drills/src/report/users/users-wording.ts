@@ -5,6 +5,7 @@ import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
 import { allRequestsOf, isGenerated, isReadingRequest } from "@azimuth/zonal-service/spec.ts";
 import type { DrillVerdict } from "../../judge/drill-verdict.ts";
 import { describeUnlimitedCrashes } from "../../judge/open-checks.ts";
+import { countLosses, type Losses } from "../../measure/routes/count-losses.ts";
 import type { RouteFinding, ShownOperation } from "../../measure/routes/route-finding.ts";
 import type {
   FailureGroup,
@@ -59,6 +60,8 @@ export function summaryLines(verdict: DrillVerdict): readonly SummaryLine[] {
       tone: "open",
     })),
     ...uncheckedLines(users),
+    // Without a failure, these are the reasons for the lack of a verdict.
+    ...(outcome === "failed" ? undecidedLines(users) : []),
     ...limitLines(verdict),
   ];
 }
@@ -122,10 +125,12 @@ function limitLines(verdict: DrillVerdict): readonly SummaryLine[] {
 }
 
 /** The findings come before the warnings. The line of the verification has the requests that it found lost. */
-function shownFindings({ findings, verification }: UsersSummary): readonly RouteFinding[] {
-  return findings
-    .filter(({ type, level }) => type !== "lost" || level === "warning" || !verification?.lost)
-    .toSorted((one, other) => Number(other.level === "error") - Number(one.level === "error"))
+function shownFindings(users: UsersSummary): readonly RouteFinding[] {
+  const isCovered = lossesOf(users).lost <= (users.verification?.lost ?? 0);
+  const rankOf = (finding: RouteFinding): number => Number(finding.level === "error") + Number(isLoss(finding));
+  return users.findings
+    .filter((finding) => !isLoss(finding) || !isCovered)
+    .toSorted((one, other) => rankOf(other) - rankOf(one))
     .slice(0, findingsShown);
 }
 
@@ -150,6 +155,13 @@ function uncheckedLines({ checks }: UsersSummary): readonly SummaryLine[] {
   return [...texts.slice(0, uncheckedShown), ...(more > 0 ? [`The JSON report lists ${more} more.`] : [])].map(
     (text) => ({ label: "Unchecked", text, tone: "open" }),
   );
+}
+
+function undecidedLines({ checks }: UsersSummary): readonly SummaryLine[] {
+  return checks
+    .flatMap(({ undecided = [] }) => undecided)
+    .slice(0, uncheckedShown)
+    .map(({ reason }) => ({ label: "Unchecked", text: `${reason}.`, tone: "open" }));
 }
 
 /** For example "201: 580, 503: 4, none: 12". */
@@ -205,14 +217,18 @@ function usersText({ drill, faults, outcome }: DrillVerdict, users: UsersSummary
 }
 
 function lostLines({ drill }: DrillVerdict, users: UsersSummary): readonly SummaryLine[] {
-  const { verification, findings, checks, byRequest } = users;
-  if (!verification?.lost && findings.some(({ type, level }) => type === "lost" && level === "error")) return [];
+  const { verification, byRequest } = users;
+  const { acknowledged: traced, lost, undecided } = lossesOf(users);
+  // The findings have the lines of those that the items show.
+  if (!verification?.lost && lost > 0) return [];
+  const doubt = undecided === 0 ? "" : ` ${undecided} lack an item, and may be lost.`;
   const redirected = byRequest.reduce((sum, { statuses }) => sum + (statuses[307] ?? 0) + (statuses[308] ?? 0), 0);
   const redirects = redirected === 0 ? "" : ` ${redirected} got a 307 or 308, which acknowledges nothing.`;
   if (verification === null) {
-    const traced = checks.reduce((sum, { subject, checked }) => sum + (subject === "items" ? checked : 0), 0);
-    const text = `None of ${traced} acknowledged requests whose items were traced.${redirects}`;
-    if (traced > 0) return [{ label: "Lost", text, tone: "good" }];
+    const count = undecided > 0 ? "None for certain," : "None";
+    const text = `${count} of ${traced} acknowledged requests whose items were traced.${doubt}${redirects}`;
+    if (traced > 0) return [{ label: "Lost", text, tone: undecided > 0 ? "open" : "good" }];
+    if (undecided > 0) return [{ label: "Lost", text: `Not decided.${doubt}${redirects}`, tone: "open" }];
     const requests = drill.traffic && isGenerated(drill.traffic) ? allRequestsOf(drill.traffic) : undefined;
     const reason = requests?.every(isReadingRequest)
       ? "the traffic only reads"
@@ -221,12 +237,27 @@ function lostLines({ drill }: DrillVerdict, users: UsersSummary): readonly Summa
       ? []
       : [{ label: "Lost", text: `Not checked, because ${reason}.${redirects}`, tone: "open" }];
   }
-  const { acknowledged, lost, unverified, message } = verification;
+  const { acknowledged, lost: denied, unverified, message } = verification;
   const open = unverified === 0 ? "" : ` ${unverified} could not be verified.`;
   const text =
-    `${lost === 0 ? "None" : lost} of ${acknowledged} acknowledged requests, including the warm-up.` +
-    `${open}${message ? ` ${message}` : ""}${redirects}`;
-  return [{ label: "Lost", text, tone: lost > 0 ? "bad" : unverified > 0 ? "open" : "good" }];
+    `${denied === 0 ? "None" : denied} of ${acknowledged} acknowledged requests, including the warm-up.` +
+    `${open}${doubt}${message ? ` ${message}` : ""}${redirects}`;
+  return [{ label: "Lost", text, tone: lost > 0 ? "bad" : unverified + undecided > 0 ? "open" : "good" }];
+}
+
+/** The reports of earlier versions lack the totals. */
+export function lossesOf(users: UsersSummary): Losses {
+  if (users.losses !== undefined) return users.losses;
+  const { acknowledged, lost } = countLosses([], users);
+  return {
+    acknowledged: Math.max(acknowledged, users.verification?.acknowledged ?? 0),
+    lost: Math.max(lost, users.verification?.lost ?? 0),
+    undecided: 0,
+  };
+}
+
+function isLoss({ type, level }: RouteFinding): boolean {
+  return type === "lost" && level === "error";
 }
 
 /** For example "27 failed" or "3 failed, 40 slow". */

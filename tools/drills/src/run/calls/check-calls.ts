@@ -15,6 +15,8 @@ import { CallFindings } from "../../judge/calls/call-findings.ts";
 import { namesText } from "../../judge/open-checks.ts";
 import { hasKnownChanges } from "../../measure/samples/compare-items.ts";
 import type { DrillProblem } from "../../rules/drill-problem.ts";
+import { isAccepted } from "../../measure/routes/check-context.ts";
+import { remedyOf } from "../../measure/routes/irregular-items.ts";
 import { ignoresRoute, type IgnoreRule } from "../../spec/ignore-rules.ts";
 import { lateWriteMsMax } from "../../spec/thresholds.ts";
 import { rounds } from "./call-faults.ts";
@@ -295,7 +297,8 @@ class CallsCheck {
             rivals.size,
           )}, which may write the same item.`,
       );
-    const gap = untried.find(({ isGap }) => isGap)?.text ?? this.#describeMissingKinds();
+    const gap =
+      untried.find(({ isGap }) => isGap)?.text ?? this.#describeMissingKinds() ?? this.#describeMissingWrites();
     return {
       planned: this.#judged.length + this.#untried.filter(({ fault }) => fault !== anyFault).length,
       runs: this.#judged.length,
@@ -304,6 +307,17 @@ class CallsCheck {
       ...(this.#reasonByDropped.size === 0 && { operations: [...operations].sort(), hasEventualReads }),
       ...(gap !== undefined && { gap: { message: gap } }),
     };
+  }
+
+  /** Returns a sentence if a route's samples without a fault, which show what is normal, may have lost writes. */
+  #describeMissingWrites(): string | undefined {
+    const context = { ignore: this.#deps.ignore, tolerate() {} };
+    return this.#working.flatMap(({ step: { route }, storing: { irregular } }) =>
+      irregular === undefined || isAccepted(context, { type: "lost", route, table: irregular.table })
+        ? []
+        : `Without any fault, ${irregular.unstored} of ${irregular.of} acknowledged ${route} wrote nothing, and the ` +
+          `others wrote to ${irregular.table}; ${remedyOf("lost", route, irregular.table)}.`,
+    )[0];
   }
 
   /** Returns a sentence if the run has ended before some kind of fault has met any call. */

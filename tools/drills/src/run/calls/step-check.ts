@@ -12,6 +12,7 @@ import type { FaultName } from "../../spec/call-fault-names.ts";
 import { referenceCount } from "../../spec/thresholds.ts";
 import { callFaults, missedCreation, pageOfOne, type ServiceFault } from "./call-faults.ts";
 import { SampleError, Sampler, type SamplerDeps, type Trial } from "./sampler.ts";
+import { StoringSamples } from "./storing-samples.ts";
 import type { TrialLog } from "./trial-log.ts";
 import { UsualCalls, type Target } from "./usual-calls.ts";
 
@@ -51,6 +52,7 @@ export class StepCheck {
   readonly #referencesByIsTwice = new Map<boolean, readonly Sample[]>();
   /** The signatures of the calls that the response has proved not to wait for. */
   readonly unawaited = new Set<string>();
+  readonly storing = new StoringSamples();
   learned: readonly Sample[] = [];
 
   constructor(deps: StepDeps, step: Step) {
@@ -185,7 +187,12 @@ export class StepCheck {
       const sample = await this.#sampler.take(trial);
       const last = lastOf(sample);
       this.#sampler.release(sample, trial);
-      if (last.failure === null) return sample;
+      if (last.failure === null) {
+        // Once the step is learned, its samples omit a write that is not usual.
+        const showsWrites = this.learned.length === 0 || this.writes;
+        if (showsWrites && !this.step.isRead && !trial.isTwice) this.storing.note(sample);
+        return sample;
+      }
       if (tries === triesMax) throw new SampleError(`it ${cleanFailureText(last)}`);
       await this.#sampler.wait(tries * this.#sampler.responseMs + (last.status === 429 ? 1_000 : 0));
     }

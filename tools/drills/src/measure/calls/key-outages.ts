@@ -1,0 +1,155 @@
+// Finds the outages of single keys of a table, which the successes of their partitions would hide. A request log does
+// not say which attribute is the partition key, so the keys are grouped by each attribute, and as a whole.
+import { canonical, isJson, keyOf, type Item, type Json } from "@azimuth/harness/data/item.ts";
+import { itemOf, partsOf } from "@azimuth/harness/data/request-parts.ts";
+import type { RequestRecord } from "@azimuth/operator/request-record.ts";
+import { findUnavailableKeys, type KeyAttempt, type KeyOutage } from "@azimuth/runs/measures/unavailable-keys.ts";
+import { parseJson } from "@azimuth/zonal-service/traffic/json.ts";
+import type { Timed } from "../../evidence/drill-times.ts";
+import { isFailure, type Call } from "../../evidence/traffic/calls.ts";
+import { middleOf, overlap } from "./outage-periods.ts";
+import { accessKinds, isPartial, kindOf, type AccessKind } from "./table-accesses.ts";
+
+export interface KeysOutage extends Timed {
+  readonly operations: readonly AccessKind[];
+  /** The share of the keys in use; absent if that is not known. */
+  readonly keysPercent?: number;
+}
+
+/** Each is the longest of its kind. */
+export interface KeysOutages {
+  readonly certain: KeysOutage | undefined;
+  /** The time in which a key may have been unavailable, as far as its calls show. */
+  readonly doubtful: KeysOutage | undefined;
+  /** A period in which calls failed whose keys got too few calls to tell. */
+  readonly unretried: KeysOutage | undefined;
+}
+
+interface Found extends KeyOutage {
+  readonly kind: AccessKind;
+  /** The attempts of all kinds, with their keys in the same form. */
+  readonly attempts: readonly KeyAttempt[];
+}
+
+/** The errors with which a statement of a batch says that it was not served. */
+const unservedCodes = /^(ThrottlingError|ProvisionedThroughputExceeded|RequestLimitExceeded|InternalServerError)$/;
+
+/** `within` selects the outages that overlap it. One may have lasted longer than its calls show in `faults`. */
+export function findKeysOutages(
+  table: string,
+  calls: readonly Call[],
+  { within, faults }: { readonly within?: Timed; readonly faults?: Timed },
+): KeysOutages {
+  const whole = calls.flatMap(({ attempts }) => {
+    // The table has served a call even if its client missed the response and retried.
+    const served = attempts.findIndex((attempt) => !isFailure(attempt));
+    const kind = kindOf(attempts[0] as RequestRecord);
+    return kind === undefined
+      ? []
+      : (served < 0 ? attempts : attempts.slice(0, served + 1)).flatMap((record) => attemptsOf(table, record, kind));
+  });
+  const [found, unretried] = [[] as Found[], [] as KeysOutage[]];
+  for (const attempts of divisionsOf(whole)) {
+    for (const [kind, own] of Map.groupBy(attempts, (attempt) => attempt.kind)) {
+      const result = findUnavailableKeys(own);
+      for (const outage of result.outages) found.push({ ...outage, kind, attempts });
+      for (const period of attempts === whole ? result.unretried : [])
+        unretried.push({ ...period, operations: [kind] });
+    }
+  }
+  const selected = found.filter((outage) => within === undefined || overlap(outage, within));
+  const certain = longestOf(selected.filter(({ isDoubtful }) => !isDoubtful));
+  const doubtful = longestOf(selected.map((outage) => widened(outage, faults)));
+  return {
+    certain: certain && describe(certain, found),
+    doubtful: doubtful && describe(doubtful, found),
+    unretried: longestOf(unretried),
+  };
+}
+
+type Attempt = KeyAttempt & { readonly kind: AccessKind };
+
+/** A batch that is processed in part has served some of its keys, and failed the others. */
+function attemptsOf(table: string, record: RequestRecord, kind: AccessKind): readonly Attempt[] {
+  const { operation, began, ended, tables, partitions, region = "" } = record;
+  // Tables of one name in several regions are told apart as "NAME in REGION".
+  const [name = ""] = table.split(" ");
+  const isPlaced = partitions?.length === record.keys.length;
+  const keys = record.keys.flatMap((key, at) =>
+    (isPlaced ? partitions[at]?.table === name : tables.length === 1)
+      ? [{ key, at, partition: `${region} ${isPlaced ? partitions[at]?.partition : ""}` }]
+      : [],
+  );
+  const attemptOf = (hasSucceeded: boolean, own: KeyAttempt["keys"]): readonly Attempt[] =>
+    own.length === 0 ? [] : [{ kind, operation, began, ended, hasSucceeded, keys: distinct(own) }];
+  if (!isPartial(record)) return attemptOf(!isFailure(record), keys);
+  const isLeft = unprocessedTestOf(record, name, Object.keys(attributesOf(keys[0]?.key ?? "")));
+  const { left = [], served = [] } = Object.groupBy(keys, ({ key, at }) => (isLeft(key, at) ? "left" : "served"));
+  return [...attemptOf(false, left), ...attemptOf(true, served)];
+}
+
+function unprocessedTestOf({ operation, output = "", keys }: RequestRecord, table: string, names: readonly string[]) {
+  const parsed = parseJson(output);
+  const { Responses, UnprocessedItems, UnprocessedKeys } = isJson(parsed) ? parsed : ({} as Json);
+  if (Array.isArray(Responses)) {
+    const codes = (Responses as readonly { Error?: { Code?: string } }[]).map(({ Error }) => Error?.Code ?? "");
+    return (_: string, at: number): boolean => codes.length === keys.length && unservedCodes.test(codes[at] as string);
+  }
+  const parts = partsOf(operation, { RequestItems: UnprocessedItems ?? UnprocessedKeys ?? {} });
+  const left = new Set(
+    parts.filter((part) => part.table === table).map((part) => canonical(keyOf(itemOf(part) ?? {}, names))),
+  );
+  return (key: string): boolean => left.has(canonical(attributesOf(key)));
+}
+
+/** Yields the attempts with whole keys, and if those have two attributes, with each of them alone. */
+function* divisionsOf(whole: readonly Attempt[]): Generator<readonly Attempt[]> {
+  if (whole.filter(({ hasSucceeded }) => !hasSucceeded).length < 2) return;
+  yield whole;
+  const failed = whole.flatMap(({ hasSucceeded, keys }) => (hasSucceeded ? [] : keys.slice(0, 1)));
+  const names = new Set(failed.flatMap(({ key }) => Object.keys(attributesOf(key))));
+  for (const name of names.size > 1 ? names : []) {
+    const partOf = ({ key, partition }: KeyAttempt["keys"][number]) => {
+      const value = attributesOf(key)[name];
+      return value === undefined ? [] : [{ key: JSON.stringify(value), partition }];
+    };
+    yield whole.map((attempt) => ({ ...attempt, keys: distinct(attempt.keys.flatMap(partOf)) }));
+  }
+}
+
+/** The key of a simulated request is a plain text, which has no attributes. */
+function attributesOf(key: string): Item {
+  const parsed = key.startsWith("{") ? parseJson(key) : undefined;
+  return isJson(parsed) ? (parsed as Item) : {};
+}
+
+function distinct(keys: KeyAttempt["keys"]): KeyAttempt["keys"] {
+  return keys.length < 2 ? keys : [...new Map(keys.map((each) => [each.key, each])).values()];
+}
+
+function widened(outage: Found, faults: Timed | undefined): Found {
+  if (faults === undefined || !overlap(outage, faults)) return outage;
+  const began = Math.min(outage.began, Math.max(faults.began, outage.bounds.began));
+  return { ...outage, began, ended: Math.max(outage.ended, Math.min(faults.ended, outage.bounds.ended)) };
+}
+
+function longestOf<Period extends Timed>(periods: readonly Period[]): Period | undefined {
+  return periods.reduce<Period | undefined>(
+    (best, each) => (best === undefined || each.ended - each.began > best.ended - best.began ? each : best),
+    undefined,
+  );
+}
+
+/** Adds the other keys and kinds of operation that were unavailable at that time. */
+function describe(longest: Found, all: readonly Found[]): KeysOutage {
+  const { began, ended, attempts } = longest;
+  const meanwhile = all.filter((each) => each.attempts === attempts && overlap(each, middleOf(longest)));
+  const own = [longest, ...meanwhile];
+  const used = new Set(attempts.flatMap(({ keys }) => keys.map(({ key }) => key)));
+  return {
+    began,
+    ended,
+    operations: accessKinds.filter((kind) => own.some((each) => each.kind === kind)),
+    keysPercent: (100 * new Set(own.map(({ key }) => key)).size) / used.size,
+  };
+}

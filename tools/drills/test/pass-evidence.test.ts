@@ -14,6 +14,7 @@ import { allHtml } from "../src/report/all/all-html.ts";
 import { allJunit } from "../src/report/all/all-reports.ts";
 import { summaryText } from "../src/report/all/all-text.ts";
 import { reportHtml } from "../src/report/report-html.ts";
+import { reportJunit } from "../src/report/report-junit.ts";
 import { verdictText } from "../src/report/report-text.ts";
 import { allOfVerdicts } from "./all-result.ts";
 import { provisioned } from "./capacity-readings.ts";
@@ -96,7 +97,7 @@ test("every report names an exceeded capacity that was not enforced, which chang
     const all = allOfVerdicts([verdict]);
     assert.deepEqual([verdict.outcome, all.outcome], ["passed", "passed"]);
     const ofAll = [summaryText(all, style), summaryText(all, style, { hasReport: true }), allHtml(all), allJunit(all)];
-    return [verdictText(verdict, style), reportHtml(verdict), ...ofAll];
+    return [verdictText(verdict, style), reportHtml(verdict), reportJunit(verdict), ...ofAll];
   };
   for (const report of reportsOf(history)) assert.doesNotMatch(report, /would have been throttled/);
   for (const report of reportsOf({ ...history, overCapacity: [{ table: "Things", reason: provisioned, count: 9 }] })) {

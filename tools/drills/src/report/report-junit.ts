@@ -5,6 +5,7 @@ import type { DrillVerdict } from "../judge/drill-verdict.ts";
 import { resilienceText } from "../measure/resilience/resilience.ts";
 import { problemLines } from "./problems/problem-text.ts";
 import { regionsSections } from "./regions/regions-text.ts";
+import { capacityLines } from "./report-wording.ts";
 import { usersSections } from "./users/users-text.ts";
 import { summaryLines } from "./users/users-wording.ts";
 
@@ -20,6 +21,7 @@ export function reportJunit(verdict: DrillVerdict): string {
   const sections = [
     ["Problems", problems] as const,
     ["Summary", summary] as const,
+    ["Capacity", capacityLines(verdict)] as const,
     ...usersSections(verdict),
     ...regionsSections(regions),
   ]
@@ -43,8 +45,7 @@ export function reportJunit(verdict: DrillVerdict): string {
     durationMs: times.ended - times.began,
     properties: { seed, ...(resilience === "" ? {} : { resilience }), ...Object.fromEntries(figures) },
     cases,
-    output:
-      (regions ?? users) === undefined ? application?.output : [...sections, application?.output ?? ""].join("\n\n"),
+    output: sections.length === 0 ? application?.output : [...sections, application?.output ?? ""].join("\n\n"),
   });
 }
 

@@ -24,10 +24,6 @@ export interface SummaryLine {
   readonly tone: "good" | "bad" | "open" | "quiet";
 }
 
-export const callsOnlyText =
-  "Only DynamoDB calls were measured. The drill has no service, so its faults spare the " +
-  "application's own processes, and nothing is known about its users.";
-
 const labelByType: Readonly<Record<RouteFinding["type"], string>> = {
   wrong: "Wrong",
   lost: "Lost",

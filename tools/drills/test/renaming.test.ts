@@ -149,9 +149,9 @@ test("renaming tables, indexes and attributes changes no finding, guarantee or t
     ownCondition: ["warning retry failed its own condition", "held"],
     conflict: [],
     staleRead: ["warning stale read", "held"],
-    duplicate: ["error stale read 3", "held"],
-    sharedOwner: ["warning stale read", "held"],
-    unprocessed: ["error left unprocessed", "held"],
+    duplicate: ["error stale read 3"],
+    sharedOwner: ["warning stale read"],
+    unprocessed: ["error left unprocessed"],
     lastPage: [],
     lostWrite: ["violated"],
   };

@@ -108,7 +108,8 @@ const manualWithService: Way = async (trial) => {
 function offerWithDefault(row: UserRow, exceeds: (cell: Cell) => boolean): Offered {
   const expected: UserRow["expected"] = (cell) => {
     if (cell.time === "during" || cell.time === "after") return exceeds(cell) ? "failed" : "any";
-    return cell.extent !== "key" ? "not passed" : row.expected(cell) === "baseline" ? "baseline" : "any";
+    // `user recovery` is a default too, and fails only for failures that the steady state lacks.
+    return cell.extent !== "key" ? "not passed" : cell.time === "always" ? "baseline" : "any";
   };
   return offerUsers({ ...row, expected }, manualWithService);
 }

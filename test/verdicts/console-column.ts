@@ -8,7 +8,7 @@ import type { HttpReply } from "@azimuth/operator/http.ts";
 import { planObservation } from "../../packages/cli/src/drills/observe-plan.ts";
 import { DrillManager, type DrillTargets } from "../../services/console/src/drill-manager.ts";
 import type { RunnerReply } from "../../services/console/src/runner-protocol.ts";
-import type { Cell, Check, Column, Offered, Refused } from "./matrix.ts";
+import type { Cell, Column, Offered, Refused } from "./matrix.ts";
 import { MockCluster } from "./mock-cluster.ts";
 import { callRows, mapRows, userRows, type UserRow } from "./rows.ts";
 import {
@@ -118,7 +118,7 @@ const isTotal = ({ extent }: Cell): boolean => extent === "all";
 const isLasting = ({ extent, time }: Cell): boolean => extent !== "key" && time === "after";
 
 /** Returns the entry of a check that a manual drill lacks. All such entries share one undamaged run. */
-function notAmongDefaults(run: () => Promise<DrillVerdict>): (row: unknown, check: Check) => Refused {
+function notAmongDefaults(run: () => Promise<DrillVerdict>): (row: unknown, check: string) => Refused {
   let verdict: Promise<DrillVerdict> | undefined;
   return (_row, check) => ({
     reason: "its assertions are fixed",

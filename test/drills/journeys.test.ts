@@ -1,7 +1,7 @@
 // Drills a journey through two real services (journey-shop.ts). tools/drills/test/journeys.test.ts tests the rules
 // on virtual time.
 import assert from "node:assert/strict";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
@@ -46,8 +46,8 @@ assertions: [findings: 0, lost: 0]`,
   // A drill that has no verdict because of the machine shows nothing about the service, so it is run once more.
   const { code, output, verdict } = first.verdict?.limitedBy === "machine" ? await run() : first;
   const users = verdict?.users ?? assert.fail(output);
-  for (const name of readdirSync(join(folder, "drill-reports")).filter((each) => each !== ".azimuth")) {
-    const bytes = readFileSync(join(folder, "drill-reports", name));
+  for (const name of globSync("drill-reports/**/*.{html,json,xml,gz}", { cwd: folder })) {
+    const bytes = readFileSync(join(folder, name));
     const report = `${output}${String(name.endsWith(".gz") ? gunzipSync(bytes) : bytes)}`;
     assert.equal(/.{0,80}(secret-[\da-f]{8}|[A-Z][a-z]{13}\d!)/.exec(report)?.[0], undefined, name);
   }

@@ -62,11 +62,12 @@ test("an earlier report is moved aside with its runs, and the user's files stay"
   writeFiles(context, at("a/1-a/run-1"), { html: "run" });
   writeFiles(context, at("ab"), { xml: "other" });
   put("a/notes.html", "mine");
+  fs.mkdirSync(at("a/empty"));
   keepEarlierReports(context, at("a"));
   writeFiles(context, at("a"), { xml: "second" });
   assert.deepEqual(contents("*.{xml,csv}"), ["second", "other"]);
   assert.deepEqual(contents("a.earlier/*/{a.*,a/1-a/run-1.html}"), ["rows", "first", "run"]);
-  assert.deepEqual(fs.readdirSync(at("a")), ["notes.html"]);
+  assert.deepEqual(fs.readdirSync(at("a")), ["empty", "notes.html"]);
 });
 
 test("only the latest of the earlier reports are kept, and a changed one is never deleted", (own) => {

@@ -28,7 +28,7 @@ const writerNumber = /\.\d+$/;
 
 /** Lists the reports at `path`, with those of their runs in the folder of that name. */
 export function findEarlierReports(path: string, extensions: readonly string[]): MoveEarlier {
-  const runs = filesIn(path).filter((file) => extensions.some((extension) => file.endsWith(`.${extension}`)));
+  const runs = filesIn(path, 1).filter((file) => extensions.some((extension) => file.endsWith(`.${extension}`)));
   const left = new Set([...extensions.map((extension) => `${path}.${extension}`), ...runs].filter(isGenerated));
   let target: string | undefined;
   return (prefix = "") => {
@@ -40,8 +40,8 @@ export function findEarlierReports(path: string, extensions: readonly string[]):
       explained({ path: to }, () => makeFolders(dirname(to)));
       renameGenerated(file, { path: to, replaces: "generated" });
       left.delete(file);
+      removeEmptiedFolders(file, dirname(path));
     }
-    if (prefix === "") removeUnusedFolders(path);
   };
 }
 
@@ -66,8 +66,10 @@ function beginEarlierFolder(path: string, writtenAt: number): string {
   const parent = earlierFolderOf(path);
   const kept = namesIn(parent).filter((name) => timeName.test(name));
   for (const name of kept.toSorted().slice(0, 1 - earlierReportsMax)) {
-    for (const file of filesIn(join(parent, name))) removeGenerated(file);
-    removeUnusedFolders(join(parent, name));
+    for (const file of filesIn(join(parent, name), 2)) {
+      removeGenerated(file);
+      removeEmptiedFolders(file, parent);
+    }
   }
   for (let at = writtenAt; ; at++) {
     const folder = join(parent, new Date(at).toISOString().replaceAll(":", "-"));
@@ -77,22 +79,24 @@ function beginEarlierFolder(path: string, writtenAt: number): string {
   }
 }
 
-/** Deletes a folder, and those in it, if it has nothing but the hidden folder without any record. */
-function removeUnusedFolders(folder: string): void {
-  for (const name of namesIn(folder)) if (name !== recordsFolderName) removeUnusedFolders(join(folder, name));
-  const records = join(folder, recordsFolderName);
-  if (namesIn(folder).join() === recordsFolderName && namesIn(records).join() === ".gitignore") {
-    rmSync(join(records, ".gitignore"));
-    removeIfEmpty(records);
+/** Deletes the folders below `top` that a moved or deleted file has left with nothing, or with no record. */
+function removeEmptiedFolders(file: string, top: string): void {
+  for (let folder = dirname(file); folder !== top; folder = dirname(folder)) {
+    const records = join(folder, recordsFolderName);
+    if (namesIn(folder).join() === recordsFolderName && namesIn(records).join() === ".gitignore") {
+      rmSync(join(records, ".gitignore"));
+      removeIfEmpty(records);
+    }
+    if (!removeIfEmpty(folder)) return;
   }
-  removeIfEmpty(folder);
 }
 
-function filesIn(folder: string): readonly string[] {
+/** `depth` is the number of levels of folders in it that are searched. */
+function filesIn(folder: string, depth: number): readonly string[] {
   return namesIn(folder)
     .filter((name) => !name.startsWith("."))
     .map((name) => join(folder, name))
-    .flatMap((path) => (entryAt(path)?.isDirectory() ? filesIn(path) : path));
+    .flatMap((path) => (entryAt(path)?.isDirectory() ? (depth > 0 ? filesIn(path, depth - 1) : []) : path));
 }
 
 /** No symbolic link is followed. */

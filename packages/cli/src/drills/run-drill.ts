@@ -99,6 +99,8 @@ interface Plan extends Pick<RunDrill, "writesRequests" | "onRequests"> {
   readonly options: DrillOptions;
   readonly interrupt: (running: RunningDrill) => void;
   readonly report?: ((verdict: DrillVerdict, historyLines: () => Iterable<string>) => void) | undefined;
+  /** Whether Ctrl-C has reached the caller, which it may do before the drill handles it. */
+  readonly isInterrupted?: () => boolean;
   /** Whether the console shows nothing of it. */
   readonly isUnwatched?: boolean;
   /** Runs instead of the drill, with its commands and its service. Returns the exit code. */
@@ -284,6 +286,7 @@ export async function observeTraffic(context: CommandContext, command: ObserveTr
 
 async function runAndReport(context: CommandContext, { deps, console }: OpenedCluster, plan: Plan): Promise<number> {
   const { invocation, print } = context;
+  if (plan.isInterrupted?.()) return exitCodes.none;
   let publishing: Promise<void> | undefined;
   let history: RunningDrill["history"];
   let historyLines: RunningDrill["historyLines"];

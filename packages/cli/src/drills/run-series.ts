@@ -76,6 +76,7 @@ export async function runSeries<Result>(
       const own = { ...command, ...place, env: [...(command.env ?? []), ...(drill.env ?? [])] };
       if (isInterrupted) return;
       await runOnce(quiet, { ...drill, ...changed }, own, {
+        isInterrupted: () => isInterrupted,
         report(each, historyLines) {
           verdict = each;
           if (!isInterrupted) onHistory?.(historyLines());

@@ -190,7 +190,8 @@ async function runPlanned(context: CommandContext, plan: Planned, path: string, 
     result = { outcome: verdict.outcome, remark: outcomesText({ runs: [verdict] }), report };
   };
   if (job.isInterrupted) return result;
-  await onSomeCluster(context, own, command, (placed) => runOnce(context, own, placed, { path, report: onVerdict }));
+  const given = { path, report: onVerdict, isInterrupted: () => job.isInterrupted };
+  await onSomeCluster(context, own, command, (placed) => runOnce(context, own, placed, given));
   return result;
 }
 

@@ -42,6 +42,8 @@ export interface RequestRecord extends SerializedEffect {
   readonly invocation: string | null;
   /** The attempt number, starting at 1. */
   readonly attempt: number;
+  /** The number of attempts after which the SDK gives up, if its request says so. */
+  readonly attemptsMax?: number;
   /** Set if a verdict has inferred `invocation` and `attempt` from identical requests. Routers never set it. */
   readonly inferred?: "clear" | "ambiguous";
   /** Whether the router executes the call only once, however often it is retried (--deduplicate-retries). */

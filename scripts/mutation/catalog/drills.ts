@@ -153,7 +153,7 @@ export const mutationsOfDrills: readonly Mutation[] = [
   {
     name: "drills: report a violated guarantee as held",
     file: `${source}/measure/guarantees/check-guarantees.ts`,
-    from: "anomalies.push(...result.anomalies);",
+    from: "else anomalies.push(...found);",
     to: "",
     judgedBy: `${tests}/guarantees.test.ts`,
     outOfSight,

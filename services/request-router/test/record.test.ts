@@ -75,6 +75,7 @@ test("a request's outline says who sent which attempt, when, and for which items
       requestId: "r1",
       invocation: "call-1",
       attempt: 2,
+      attemptsMax: 3,
       client: "AKIA 10.0.0.1 sdk/3 md/node",
       operation: "PutItem",
       tables: ["events"],

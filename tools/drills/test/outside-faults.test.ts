@@ -20,6 +20,10 @@ interface Scenario {
   readonly failsAt?: (ms: number) => boolean;
   /** Whether the application sends everything to the routers that are down, until they are back. */
   readonly isStuck?: boolean;
+  /** Whether the other router serves the requests of one that is down, which otherwise keeps serving unseen. */
+  readonly failsOver?: boolean;
+  /** The attempts that the application's SDK makes at most. */
+  readonly attemptsMax?: number;
   /** The period in which the endpoint is down too. */
   readonly endpointDown?: readonly [from: number, to: number];
   readonly drill?: Partial<Drill>;
@@ -47,7 +51,9 @@ function requestOf(number: number, failsAt: (ms: number) => boolean): RequestRec
   return { ...record, number };
 }
 
-async function run({ down, from, to, failsAt = () => false, isStuck = false, endpointDown, drill, options }: Scenario) {
+async function run(scenario: Scenario) {
+  const { down, from, to, failsAt = () => false, isStuck = false, endpointDown, drill, options } = scenario;
+  const { failsOver = false, attemptsMax = 3 } = scenario;
   const clock = new ManualClock();
   const isDown = (name: string, ms: number): boolean => down.includes(name) && ms >= from && ms < to;
   const [closed, opened] = endpointDown ?? [Infinity, Infinity];
@@ -99,10 +105,11 @@ async function run({ down, from, to, failsAt = () => false, isStuck = false, end
         if (isDown(router, clock.now())) return [];
         const isNew = down.includes(router) && clock.now() >= to;
         const requests = Array.from({ length: Math.floor(clock.now() / 100) }, (_, at) => at + 1)
-          .filter((number) => number % 2 === parity && number > (after[router] ?? 0) && (!isNew || number * 100 > to))
+          .filter((number) => number % 2 === parity || (failsOver && number * 100 > from && number * 100 <= to))
+          .filter((number) => number > (after[router] ?? 0) && (!isNew || number * 100 > to))
           .filter((number) => !isStuck || number * 100 < from || number * 100 > to)
           .filter((number) => number * 100 < closed || number * 100 > opened)
-          .map((number) => requestOf(number, failsAt));
+          .map((number) => ({ ...requestOf(number, failsAt), attemptsMax }));
         return [{ router, run: isNew ? "2" : "1", detail: "full", now: start + clock.now(), missed: 0, requests }];
       }),
   };
@@ -209,10 +216,24 @@ test("the verdict says that a restarted agent has forgotten an injected fault", 
   assert.match(notes.join(), /The fault "az-2 is cut off .*" ended early on node-2, whose host agent restarted/);
 });
 
+test("the loss of a router passes, with the calls of the other routers checked, and says what was not seen", async () => {
+  const { outcome, guarantees, notes, text } = await run({
+    down: ["router-2"],
+    from: 3_000,
+    to: 13_000,
+    failsOver: true,
+  });
+  assert.deepEqual([outcome, guarantees[0]?.result], ["passed", "held"], text);
+  assert.match(
+    notes.join(),
+    /sent to it from 2\.\d s to 4\.\d s after .* served nothing from then until its restart, 13 s/,
+  );
+});
+
 test("a fault period whose calls were mostly unchecked gives no verdict", async () => {
-  const { results, outcome, why } = await run({ down: ["router-2"], from: 3_000, to: 9_000 });
+  const { results, outcome, why } = await run({ down: ["router-2"], from: 3_000, to: 5_500, failsOver: true });
   assert.deepEqual([results, outcome], [["passed", "passed"], "none"]);
-  assert.match(why ?? "", /^Untested: only \d of the \d\d calls during the faults were checked/);
+  assert.match(why ?? "", /^Untested: only \d+ of the \d\d calls during the faults were checked/);
 });
 
 test("a dead endpoint gets its own outage, and the calls that no router saw do not pass as successes", async () => {

@@ -44,6 +44,6 @@ test("the time in which a router was gone is checked only if it restarted, and t
     ).reduce((sum, { began, ended }) => sum + ended - began, 0);
   assert.deepEqual(
     [unchecked(true, 3, 3), unchecked(true, 3, 2), unchecked(false, 3, 3), unchecked(true, 0, 3)],
-    [1_700, 10_000, 10_000, 10_000],
+    [1_700, 10_000, 10_000, 1_700],
   );
 });

@@ -155,11 +155,13 @@ function pageEndOf(output: string): string | undefined {
 /** Converts a recorded request for readers. `startedAt` is the wall-clock time of the monotonic clock's zero. */
 export function describeRequest(recorded: RecordedRequest, number: number, startedAt: number): RequestRecord {
   const { requestId, operation, invocation, status, error, retries, faultEffect, documents, planned } = recorded;
+  const attemptsMax = /(?:^|;)\s*max=(\d{1,4})/.exec(recorded.attempts ?? "")?.[1];
   return {
     number,
     requestId,
     invocation: invocation ?? null,
     attempt: attemptIn(recorded.attempts ?? ""),
+    ...(attemptsMax === undefined ? {} : { attemptsMax: Number(attemptsMax) }),
     ...(recorded.isRecognised ? { isRecognised: true } : {}),
     client: clientOf(recorded),
     operation,

@@ -7,7 +7,8 @@ import { isOfApplication, type Call } from "../evidence/traffic/calls.ts";
 import type { Silence } from "../evidence/traffic/segments.ts";
 import { describeWrongChecksums } from "../evidence/traffic/wrong-checksums.ts";
 import { describeInvalidCalls } from "../measure/calls/invalid-calls.ts";
-import { describeGaps } from "../measure/calls/unchecked-calls.ts";
+import { describeGaps, narrowOutsideGaps } from "../measure/calls/unchecked-calls.ts";
+import { countUnanswered } from "../measure/fault-effects.ts";
 import { describeOutsideLimits, effectsOf, endpointDownNote, placeFaults } from "../measure/outside-faults.ts";
 import { describeOverload, measureMachine } from "../measure/overload.ts";
 import { computeTimeline } from "../measure/time-buckets.ts";
@@ -171,11 +172,7 @@ function countAffected(
   { users, examination }: Pick<Judgments, "users" | "examination">,
 ): readonly number[] {
   return faults.map((fault, at) =>
-    Math.max(
-      users?.touched[at] ?? 0,
-      (examination.touched[at] ?? 0) +
-        unanswered.filter(({ began, ended }) => ended >= fault.began && began <= fault.until).length,
-    ),
+    Math.max(users?.touched[at] ?? 0, (examination.touched[at] ?? 0) + countUnanswered(fault, unanswered)),
   );
 }
 
@@ -256,10 +253,11 @@ function describeMachine(
 }
 
 /** Returns the run's own notes, and those on what the records lack and on invalid calls and wrong checksums. */
-function describeRecording(run: History, { calls, lost, unrecorded }: MeasuredCalls): readonly string[] {
+function describeRecording(run: History, { calls, lost, unrecorded, witnesses }: MeasuredCalls): readonly string[] {
+  const narrowed = lost.map((gap) => narrowOutsideGaps([gap], run.faults, witnesses));
   return [
     ...run.notes,
-    ...describeOutsideLimits(run.faults, lost, run.times, unrecorded.silenceMs, !!run.service?.calls[0]),
+    ...describeOutsideLimits(run.faults, narrowed, run.times, unrecorded.silenceMs),
     ...limitsOf(run, lost),
     ...(unrecorded.wasEndpointDown ? [endpointDownNote] : []),
     ...describeInvalidCalls(calls),

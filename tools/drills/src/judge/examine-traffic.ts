@@ -1,20 +1,27 @@
 // Examines the recorded traffic of a drill: it runs the detectors, checks the database guarantees and judges the
 // assertions about DynamoDB calls. It is a pure function.
+import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import { resultOf, untested } from "@azimuth/runs/measures/checked-assertion.ts";
 import type { AssertionResult } from "../evidence/assertion-result.ts";
-import type { History, ReadBackRecord } from "../evidence/history.ts";
+import type { History, ReadBackRecord, RequestLog } from "../evidence/history.ts";
 import { isOfApplication } from "../evidence/traffic/calls.ts";
 import { segmentsOf, tableReplacements, type Silence } from "../evidence/traffic/segments.ts";
 import { defineTables } from "../evidence/traffic/table-definitions.ts";
 import { readTraffic, type Traffic } from "../evidence/traffic/traffic.ts";
 import { reachedRouter } from "../evidence/traffic/unanswered-calls.ts";
-import { findUncheckedPeriod, narrowGaps, narrowOutsideGaps } from "../measure/calls/unchecked-calls.ts";
+import {
+  findLostLogs,
+  findUncheckedPeriod,
+  isOutlineOfWrite,
+  narrowGaps,
+  narrowOutsideGaps,
+} from "../measure/calls/unchecked-calls.ts";
 import { countTouched } from "../measure/fault-effects.ts";
 import { addExamples } from "../measure/findings/add-examples.ts";
 import type { Finding } from "../measure/findings/finding.ts";
 import { isIgnored } from "../measure/findings/group-findings.ts";
-import { checkGuarantees } from "../measure/guarantees/check-guarantees.ts";
+import { checkGuarantees, checkWithLostLogs, type LostLogs } from "../measure/guarantees/check-guarantees.ts";
 import { isEnvironment } from "../measure/outside-faults.ts";
 import { measureMachine } from "../measure/overload.ts";
 import type { Tolerate } from "../measure/tolerances.ts";
@@ -63,10 +70,10 @@ export const unexamined: Examination = {
 
 export function examineTraffic(
   history: History,
-  { calls, stats, resilience, unrecorded, regional, regionOutages }: MeasuredCalls,
+  { calls, stats, resilience, unrecorded, regional, regionOutages, witnesses }: MeasuredCalls,
   { readBack, users, tolerate }: ExaminationInput,
 ): Examination {
-  const { drill, log, layout, descriptions, undescribed, faults, times, service, observed } = history;
+  const { drill, log, layout, descriptions, undescribed, faults, times, observed } = history;
   const [records, tables] = [log.requests, defineTables(descriptions)];
   const traffic = { ...readBack.log, requests: [...records, ...readBack.log.requests] };
   const regions =
@@ -79,8 +86,7 @@ export function examineTraffic(
       records: traffic.requests.slice(0, records.length + readBack.regions.requestCount),
       calls: calls.filter(({ began }) => began <= times.ended),
     });
-  const seenByBoth = { relayed: service?.calls ?? [], recorded: records.filter(isOfApplication) };
-  const gaps = (): readonly Silence[] => narrowOutsideGaps(narrowGaps(traffic.gaps, faults), faults, seenByBoth);
+  const gaps = (): readonly Silence[] => narrowOutsideGaps(narrowGaps(traffic.gaps, faults), faults, witnesses);
   const split = (some: readonly RequestRecord[], watchedUntil?: number): readonly Traffic[] =>
     regions?.segmentsOf(some, watchedUntil) ??
     segmentsOf(some, [...gaps(), ...traffic.openGaps, ...tableReplacements(records)]).map((segment) =>
@@ -92,6 +98,10 @@ export function examineTraffic(
   );
   const kept = all.filter((finding) => !isIgnored(finding, drill.ignore ?? []));
   const segments = split(traffic.requests);
+  const { guarantees, doubts } =
+    regions === undefined && traffic.gaps.length > 0
+      ? checkAcrossGaps(traffic, tables, findLostLogs(traffic.gaps, faults, witnesses, traffic.requests))
+      : { guarantees: checkGuarantees(segments, traffic.clockErrorMs), doubts: [] };
   const seen = { calls, stats, resilience, times, unrecorded };
   const evidence: Evidence = {
     ...seen,
@@ -116,12 +126,12 @@ export function examineTraffic(
     findings: withExamples(evidence.findings),
     warnings: withExamples(evidence.warnings),
     assertions,
-    guarantees: [...checkGuarantees(segments, traffic.clockErrorMs), ...(regions?.guarantees ?? [])],
+    guarantees: [...guarantees, ...(regions?.guarantees ?? [])],
     regions: regions?.summary,
     overload,
     boundEvidence: { ofCalls: evidence, ofUsers: users?.userEvidence, hasOwnRequests: !!observed?.requests },
     touched: faults.map((fault) => countTouched(fault, effects)),
-    untested: [findUncheckedPeriod(calls.filter(reachedRouter), watched, times) ?? []].flat(),
+    untested: [findUncheckedPeriod(calls.filter(reachedRouter), watched, times) ?? [], doubts].flat(),
     notes: [
       ...undescribed,
       ...readBack.gaps,
@@ -130,6 +140,17 @@ export function examineTraffic(
       ...(ignored === 0 ? [] : [`The drill's rules ignored ${ignored} ${ignored === 1 ? "finding" : "findings"}.`]),
     ],
   };
+}
+
+/** Checks the guarantees on segments that extend over the gaps of the routers that have returned. */
+function checkAcrossGaps(log: RequestLog, tables: ReadonlyMap<string, TableDefinition>, lost: LostLogs) {
+  const records = log.requests.filter((record) => !isOutlineOfWrite(record, lost.unseen));
+  const segments = segmentsOf(records, [...log.openGaps, ...tableReplacements(records)]);
+  return checkWithLostLogs(
+    segments.map((segment) => readTraffic(segment, tables)),
+    log.clockErrorMs,
+    lost,
+  );
 }
 
 function routeEvidenceOf(users: UsersJudgment | undefined): Pick<Evidence, "ofRoutes" | "comparedResponses"> {

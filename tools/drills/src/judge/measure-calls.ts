@@ -2,11 +2,13 @@
 // what the routers' logs lack. It is a pure function.
 import { injectedEffect } from "@azimuth/faults/legacy-names.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
+import type { Timed } from "../evidence/drill-times.ts";
 import type { History } from "../evidence/history.ts";
 import { callsOf, isOfApplication, type Call } from "../evidence/traffic/calls.ts";
 import type { Silence } from "../evidence/traffic/segments.ts";
 import { recordsOfUnanswered } from "../evidence/traffic/unanswered-calls.ts";
 import { computeCallStats } from "../measure/calls/call-stats.ts";
+import { findUnseenFailures } from "../measure/calls/unseen-failures.ts";
 import {
   findEndpointOutages,
   gapsOfVanishedRouters,
@@ -41,15 +43,30 @@ export function measureCalls(run: History, tolerate: Tolerate) {
     expectsTraffic(run),
     assertsRecovery ? tolerate : undefined,
   );
+  const routers = [...layout.routers, ...lost.flatMap(({ router }) => router ?? [])];
+  const countsItself = (client: string): boolean =>
+    drill.load !== undefined && drill.load.script === undefined && client.includes("azimuth-drill ");
   const unrecorded = {
     ...lostWithRouters(run, lost, calls),
     hasHiddenLoss: traffic.silent.length > 0 && measured.trafficLosses.length > 0,
+    unseen: findUnseenFailures(calls, run.faults, { routers, countsItself }),
     undecided: pooled.length - decided.length,
     wasEndpointDown: endpointOutages.length > 0 && unanswered.length === 0,
   };
   const stats = unrecorded.hasHiddenLoss ? { ...measured, trafficLosses: [] } : measured;
-  const resilience = measureResilience(calls, times, stats);
-  return { calls, unanswered, stats, resilience, lost, unserved, unrecorded, regional, regionOutages };
+  const resilience = measureResilience(calls, times, stats, routerFaultsOf(run, routers));
+  const witnesses = {
+    relayed: run.service?.calls ?? [],
+    recorded: lost.length === 0 ? [] : records.filter(isOfApplication),
+  };
+  return { witnesses, calls, unanswered, stats, resilience, lost, unserved, unrecorded, regional, regionOutages };
+}
+
+/** Returns the periods in which a router may have failed the health checks of its load balancer. */
+function routerFaultsOf({ faults }: History, routers: readonly string[]): readonly Timed[] {
+  return faults
+    .filter(({ outside, processes }) => outside !== undefined && processes.some((name) => routers.includes(name)))
+    .map(({ began, until }) => ({ began, ended: until }));
 }
 
 function applicationCalls(

@@ -2,7 +2,7 @@
 // the faults. They can take a router's request log with them, so they also limit what the verdict may claim.
 import type { OutsideCause } from "@azimuth/faults/outside-fault.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
-import type { DrillTimes } from "../evidence/drill-times.ts";
+import type { DrillTimes, Timed } from "../evidence/drill-times.ts";
 import type { LoggedFault } from "../evidence/logged-fault.ts";
 import { wasRetried, type Call } from "../evidence/traffic/calls.ts";
 import type { Silence } from "../evidence/traffic/segments.ts";
@@ -134,23 +134,27 @@ export function effectsOf(
   };
 }
 
-/** Returns the notes on what outside faults have taken from the drill. `lost` are the gaps of vanished routers. */
+/** Returns the notes on what outside faults have taken from the drill. `narrowed` has the parts of each gap. */
 export function describeOutsideLimits(
   faults: readonly LoggedFault[],
-  lost: readonly Silence[],
+  narrowed: readonly (readonly Silence[])[],
   { began, ended }: DrillTimes,
   silenceMs: number,
-  hasRelays = false,
 ): readonly string[] {
   const at = (time: number): string => durationText(Math.max(0, time - began));
-  const period = (gap: Silence): string =>
+  const period = (gap: Timed): string =>
     `from ${at(gap.began)} ${gap.ended < ended ? `to ${at(gap.ended)} after the start` : "after the start to the end"}`;
-  const unread = lost.map(
-    (gap) =>
-      `${gap.router} vanished with its unread request log. Calls that were sent to it ` +
-      `${period(gap)} are not counted, even if they failed, and no request of that period was checked for findings ` +
-      `or guarantees${hasRelays ? ", except while the service's own calls show that it served none" : ""}.`,
-  );
+  const unread = narrowed.flatMap(([gap, restart]) => {
+    if (gap === undefined) return [];
+    const since =
+      `${gap.router} vanished with its unread request log. Calls that were sent to it ${period(gap)} are not ` +
+      "counted, even if they failed, and ";
+    if (restart === undefined) return `${since}no request of that period was checked for findings or guarantees.`;
+    return (
+      `${since}the requests of that period were not checked for findings. It is taken to have served nothing from ` +
+      `then until its restart, ${at(restart.began)} after the start.`
+    );
+  });
   const silence = `For ${durationText(silenceMs)} no successful call was recorded, which may have been an outage.`;
   return [...unread, ...(silenceMs > nextAttemptMs ? [silence] : []), ...describeForgottenFaults(faults)];
 }

@@ -38,7 +38,7 @@ const lateWriteMs = 10_000;
 
 /** Returns the history of each item. The states of an item whose changes are not all recorded are always unknown. */
 export function writeHistories(
-  requests: readonly ParsedRequest[],
+  requests: readonly Pick<ParsedRequest, "request" | "parts">[],
   isUntracked: (part: ItemPart) => boolean,
 ): ReadonlyMap<string, ItemHistory> {
   const byItem = new Map<string, { part: ItemPart; request: RequestRecord }[]>();

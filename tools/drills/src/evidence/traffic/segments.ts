@@ -12,6 +12,8 @@ export interface Silence {
   readonly region?: string;
   /** If the router restarted, the time before which its new process served no request. */
   readonly resumed?: number;
+  /** The start of the first poll to which the router did not respond. */
+  readonly silentAt?: number;
 }
 
 /** Returns the segments. Requests that overlap a gap are left out. */

@@ -4,12 +4,14 @@ import { keepsProcessDown, terminatesProcess } from "@azimuth/faults/fault-prope
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { RelayedCall } from "@azimuth/zonal-service/evidence.ts";
 import { endsProcess } from "@azimuth/zonal-service/instances/conditions.ts";
-import type { DrillTimes } from "../../evidence/drill-times.ts";
+import type { DrillTimes, Timed } from "../../evidence/drill-times.ts";
 import type { LoggedFault } from "../../evidence/logged-fault.ts";
 import type { Call } from "../../evidence/traffic/calls.ts";
 import type { Silence } from "../../evidence/traffic/segments.ts";
-import type { Traffic } from "../../evidence/traffic/traffic.ts";
+import { writing, type Traffic } from "../../evidence/traffic/traffic.ts";
 import { lateEffectMs, outsideNoticeMs } from "../../spec/thresholds.ts";
+import type { LostLogs } from "../guarantees/check-guarantees.ts";
+import type { UnseenPeriod } from "../guarantees/unseen-writes.ts";
 
 /**
  * A router serves nothing while a fault keeps it down, nor while it starts again. Only the ends of such a gap can
@@ -37,34 +39,76 @@ export function narrowGaps(gaps: readonly Silence[], faults: readonly LoggedFaul
 }
 
 /**
- * Narrows the gap of a router that vanished by an outside fault. It might have kept serving unseen, so two things must
- * show that it did not: its host has restarted, and the other routers have recorded as many calls as the service's
- * relays saw answered.
+ * Narrows the gap of a router that vanished by an outside fault and then restarted: it is taken to have been down while
+ * it did not respond. The gap stays whole if the service's relays saw more calls answered than the other routers have
+ * recorded, because then it kept serving.
  */
 export function narrowOutsideGaps(
   gaps: readonly Silence[],
   faults: readonly LoggedFault[],
-  { relayed, recorded }: { readonly relayed: readonly RelayedCall[]; readonly recorded: readonly RequestRecord[] },
+  { relayed, recorded }: Witnesses,
 ): readonly Silence[] {
   return gaps.flatMap((gap) => {
-    const fault = faults.find(
-      ({ outside, processes, began, ended }) =>
-        outside?.hasRestarted === true &&
-        processes.includes(gap.router ?? "") &&
-        began < gap.ended &&
-        ended > gap.began,
-    );
-    const from = Math.max(gap.began, fault?.began ?? Infinity) + outsideNoticeMs + lateEffectMs;
+    const from = lastServedAt(gap, faults) + lateEffectMs;
     const to = gap.resumed ?? 0;
     const answered = relayed.filter(({ began, ended, status }) => status > 0 && began >= from && ended <= to).length;
     const known = recorded.filter(({ began, ended }) => ended >= from && began <= to).length;
-    return answered > 0 && known >= answered
+    return from < to && known >= answered
       ? [
           { ...gap, ended: from },
           { ...gap, began: to },
         ]
       : [gap];
   });
+}
+
+export interface Witnesses {
+  readonly relayed: readonly RelayedCall[];
+  readonly recorded: readonly RequestRecord[];
+}
+
+/** Returns the time until which a router served before an outside fault restarted it, or else Infinity. */
+export function lastServedAt(gap: Silence, faults: readonly LoggedFault[]): number {
+  const fault = faults.find(
+    ({ outside, processes, began, ended }) =>
+      (outside?.hasRestarted === true || outside?.cause === "crash") &&
+      processes.includes(gap.router ?? "") &&
+      began < gap.ended &&
+      ended > gap.began,
+  );
+  return Math.max(Math.max(gap.began, fault?.began ?? Infinity) + outsideNoticeMs, gap.silentAt ?? 0);
+}
+
+/** Returns what the logs of restarted routers lack. `records` are all that were read. */
+export function findLostLogs(
+  gaps: readonly Silence[],
+  faults: readonly LoggedFault[],
+  witnesses: Witnesses,
+  records: readonly RequestRecord[],
+): LostLogs {
+  const [unseen, silent]: [UnseenPeriod[], Timed[]] = [[], []];
+  for (const gap of gaps) {
+    const injected = narrowGaps([gap], faults);
+    const [first = gap, second] = injected.length > 1 ? injected : narrowOutsideGaps([gap], faults, witnesses);
+    unseen.push(first);
+    if (second === undefined) continue;
+    if (injected.length === 1) silent.push({ began: first.ended, ended: second.began });
+    // The log of the new process is complete, but it has no bodies until the drill asks for them.
+    const writes = records.filter((record) => isOutlineOfWrite(record, [second]));
+    const isKnown = gap.resumed !== undefined && writes.every(({ keys }) => keys.length > 0);
+    unseen.push(isKnown ? { ...second, keys: new Set(writes.flatMap(({ keys }) => keys)) } : second);
+  }
+  return { unseen, silent };
+}
+
+/** Whether this is a write in one of the periods whose body was not recorded. */
+export function isOutlineOfWrite(
+  { input, operation, began, ended }: RequestRecord,
+  periods: readonly Timed[],
+): boolean {
+  return (
+    input === undefined && writing.test(operation) && periods.some((each) => began <= each.ended && ended >= each.began)
+  );
 }
 
 /** Returns a clause if fewer than half of the calls during the faults are in one of the checked segments. */

@@ -14,6 +14,7 @@ import { assignedBy } from "../../evidence/traffic/written-attributes.ts";
 /** One atomic operation on one or more items. */
 export interface HistoryOperation {
   readonly operation: Operation;
+  readonly request: RequestRecord;
   readonly parts: readonly ItemPart[];
   readonly isRead: boolean;
   /** For each part, the item that the response contained; undefined if it says nothing about the item. */
@@ -77,6 +78,7 @@ function historyOperationOf(
   if (outcome === "failed" || (isRead && returned.some((text) => text === undefined))) return undefined;
   const returns = outcome !== "unknown";
   return {
+    request,
     parts,
     isRead,
     returned,

@@ -1,7 +1,7 @@
 // The part of a verdict that shows how an application behaves in an outage: its retries, its timeouts and its backlog.
 // This file gathers the three measurements and puts them into words for the reports and the assertions.
 import { durationText } from "@azimuth/harness/duration.ts";
-import type { DrillTimes } from "../../evidence/drill-times.ts";
+import type { DrillTimes, Timed } from "../../evidence/drill-times.ts";
 import type { Call } from "../../evidence/traffic/calls.ts";
 import { sentenceOf } from "../../spec/wording.ts";
 import type { CallStats } from "../calls/call-stats.ts";
@@ -18,9 +18,14 @@ export interface Resilience extends UnansweredRequests {
 
 export const resilienceTitle = "Retries, timeouts and backlog";
 
-export function measureResilience(calls: readonly Call[], times: DrillTimes, stats: CallStats): Resilience {
+export function measureResilience(
+  calls: readonly Call[],
+  times: DrillTimes,
+  stats: CallStats,
+  routerFaults: readonly Timed[] = [],
+): Resilience {
   const retries = measureRetries(calls, times);
-  return { retries, ...measureUnanswered(calls), backlog: measureBacklog(calls, times, stats) };
+  return { retries, ...measureUnanswered(calls, routerFaults), backlog: measureBacklog(calls, times, stats) };
 }
 
 /** Returns a sentence or two for each measurement that has something to show. */

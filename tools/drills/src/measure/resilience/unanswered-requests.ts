@@ -3,8 +3,10 @@
 //
 // A router sees a timeout only as a closed connection. A client that was still waiting when the fault ended has a
 // timeout longer than its wait, or none; the traffic cannot tell which.
+import { injectedEffect } from "@azimuth/faults/legacy-names.ts";
 import { connectionErrors, type RequestRecord } from "@azimuth/operator/request-record.ts";
 import { sdkOf, type SdkName } from "@azimuth/problems/advice/sdk-settings.ts";
+import type { Timed } from "../../evidence/drill-times.ts";
 import type { Call } from "../../evidence/traffic/calls.ts";
 
 export interface Waits {
@@ -30,9 +32,16 @@ export interface UnansweredRequests {
 /** A client's timer fires late on a busy machine, and the router sees the closed connection later still. */
 export const timeoutSlackMs = 500;
 
-export function measureUnanswered(calls: readonly Call[]): UnansweredRequests {
+/** `routerFaults` are the periods in which a load balancer may have closed the connections to a router. */
+export function measureUnanswered(calls: readonly Call[], routerFaults: readonly Timed[] = []): UnansweredRequests {
+  // A router cannot tell who has closed a connection. A built-in load's own records have the number 0.
+  const mayBeOfBalancer = (request: RequestRecord): boolean =>
+    request.error === connectionErrors.gaveUp &&
+    request.number > 0 &&
+    injectedEffect(request) === null &&
+    routerFaults.some(({ began, ended }) => request.began <= ended && request.ended >= began);
   const byError = Map.groupBy(
-    calls.flatMap(({ attempts }) => attempts),
+    calls.flatMap(({ attempts }) => attempts).filter((request) => !mayBeOfBalancer(request)),
     ({ error, bodyError }) => bodyError ?? error,
   );
   return {

@@ -43,14 +43,20 @@ export class TrafficReader {
   hasResponded = false;
   /** Periods whose requests may be missing, in milliseconds since 1970 by this process's clock. */
   readonly gaps: Silence[] = [];
-  /** The position in `gaps` of each router's last restart, while the log of its new process is complete. */
+  /** The position in `gaps` of each router's last restart, until its new process records bodies or overflows. */
   readonly #restartGapByRouter = new Map<string, number>();
-  /** The start of the last successful poll of each router. */
-  readonly #polledAtByRouter = new Map<string, number>();
+  /** For each router, the time before which all requests that began there have been read. */
+  readonly #completeAtByRouter = new Map<string, number>();
+  /** For each router, the start of its last complete poll, and the earliest start of each request then in progress. */
+  readonly #pollByRouter = new Map<string, { sentAt: number; beganById: ReadonlyMap<string, number> }>();
+  /** The start of the first poll that each silent router has missed. */
+  readonly #silentAtByRouter = new Map<string, number>();
   /** Periods in which no router responded, in milliseconds since 1970 by this process's clock. */
   readonly #silences: Silence[] = [];
   #receivedAt = -Infinity;
   #restarts = 0;
+  /** Whether the routers have been asked for bodies. */
+  #hasBodies = false;
   /** The routers that responded earlier, but not to the last poll. */
   silent: readonly string[] = [];
   /** The requests that were in progress at the last poll. */
@@ -106,7 +112,7 @@ export class TrafficReader {
   /** The gaps of the routers that do not respond now. They have no end, because such a router may still be serving. */
   get openGaps(): readonly Silence[] {
     return this.silent.map((router) => ({
-      began: this.#polledAtByRouter.get(router) ?? -Infinity,
+      began: this.#completeAtByRouter.get(router) ?? -Infinity,
       ended: Infinity,
       router,
     }));
@@ -140,14 +146,18 @@ export class TrafficReader {
         this.#silences.push({ began: this.#receivedAt, ended: sentAt });
       }
       if (replies.length > 0) this.#receivedAt = receivedAt;
-      const hasMore = ({ router, requests, newest = Infinity }: RecordedRequests): boolean =>
-        requests.length > 0 && (this.#after[router] ?? 0) < newest;
-      if (replies.some(hasMore)) continue;
-      this.pending = replies.flatMap(({ pending = [] }) => pending);
       const responded = new Set(replies.map(({ router }) => router));
-      this.silent = [...this.#runIdByRouter.keys()].filter((router) => !responded.has(router));
+      const silent = [...this.#runIdByRouter.keys()].filter((router) => !responded.has(router));
+      for (const router of silent) if (!this.#silentAtByRouter.has(router)) this.#silentAtByRouter.set(router, sentAt);
+      if (replies.some((reply) => this.#hasMore(reply))) continue;
+      this.pending = replies.flatMap(({ pending = [] }) => pending);
+      this.silent = silent;
       return;
     }
+  }
+
+  #hasMore({ router, requests, newest = Infinity }: RecordedRequests): boolean {
+    return requests.length > 0 && (this.#after[router] ?? 0) < newest;
   }
 
   /** The periods in which no router ran: none responded until one restarted, and none recorded a request. */
@@ -179,16 +189,18 @@ export class TrafficReader {
     for (const [at, request] of inferred.entries()) this.requests[at] = request;
   }
 
-  #take({ router, run, now, clockZero = 0, missed, requests }: RecordedRequests, read: Reading): void {
+  #take(reply: RecordedRequests, read: Reading): void {
+    const { router, run, now, clockZero = 0, missed, requests } = reply;
     this.hasResponded = true;
     const known = this.#runIdByRouter.get(router);
     // A router that was down at the start has not been asked to record bodies.
     if (known === undefined && this.#receivedAt > -Infinity) this.#restarted();
     const isNew = known !== undefined && known !== run;
     if (isNew || missed > 0) {
-      this.gaps.push({ began: this.#polledAtByRouter.get(router) ?? -Infinity, ended: read.receivedAt, router });
+      const [began, silentAt] = [this.#completeAtByRouter.get(router) ?? -Infinity, this.#silentAtByRouter.get(router)];
+      this.gaps.push({ began, ended: read.receivedAt, router, ...(silentAt !== undefined && { silentAt }) });
     }
-    this.#polledAtByRouter.set(router, read.sentAt);
+    this.#silentAtByRouter.delete(router);
     this.#runIdByRouter.set(router, run);
     if (missed > 0) this.#restartGapByRouter.delete(router);
     if (isNew) {
@@ -197,6 +209,7 @@ export class TrafficReader {
       // A restarted router counts from 1 again, so this response may lack its first requests.
       this.#after[router] = 0;
       this.#restarted();
+      this.#notePoll({ ...reply, pending: [] }, read.sentAt);
       return;
     }
     this.missed += missed;
@@ -214,15 +227,32 @@ export class TrafficReader {
     const gap = this.gaps[position];
     if (gap !== undefined) {
       const resumed = requests.reduce((first, { began }) => Math.min(first, began - shift), gap.resumed ?? gap.ended);
-      this.gaps[position] = { ...gap, resumed };
+      // The new process records bodies only once it has been asked to.
+      const ended = requests
+        .filter(({ input, isOversized }) => input === undefined && !isOversized && this.#hasBodies)
+        .reduce((last, { ended }) => Math.max(last, ended - shift), gap.ended);
+      this.gaps[position] = { ...gap, resumed, ended };
+      if (requests.some(({ input }) => input !== undefined)) this.#restartGapByRouter.delete(router);
     }
     const last = requests.at(-1);
     if (last !== undefined) this.#after[router] = last.number;
+    if (reply.newest === undefined || !this.#hasMore(reply)) this.#notePoll(reply, read.sentAt);
+  }
+
+  /** A request is recorded when it ends, so a router that goes down also loses those that were in progress. */
+  #notePoll({ router, pending = [] }: RecordedRequests, sentAt: number): void {
+    const before = this.#pollByRouter.get(router);
+    const beganById = new Map(
+      pending.map(({ requestId }) => [requestId, before?.beganById.get(requestId) ?? before?.sentAt ?? sentAt]),
+    );
+    this.#pollByRouter.set(router, { sentAt, beganById });
+    this.#completeAtByRouter.set(router, Math.min(sentAt, ...beganById.values()));
   }
 
   #keep(request: RequestRecord, shift: number): void {
     if (this.isFull) return void this.missed++;
     this.#characters += (request.input?.length ?? 0) + (request.output?.length ?? 0);
+    this.#hasBodies ||= request.input !== undefined;
     const { input: _input, output: _output, ...outline } = request;
     const isOverLimit = this.#characters > bodyCharactersMax;
     if (isOverLimit) this.hasDroppedBodies = true;

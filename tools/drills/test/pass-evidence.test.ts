@@ -1,6 +1,7 @@
 // Tests that a pass has evidence that could have failed it, and that the reports agree with the verdict's counts.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { findingsOf } from "@azimuth/console/verdict-findings.ts";
 import { oneRun, resultOf } from "@azimuth/runs/measures/checked-assertion.ts";
 import type { AssertionResult } from "../src/evidence/assertion-result.ts";
 import type { History } from "../src/evidence/history.ts";
@@ -97,10 +98,24 @@ test("every report names an exceeded capacity that was not enforced, which chang
     const all = allOfVerdicts([verdict]);
     assert.deepEqual([verdict.outcome, all.outcome], ["passed", "passed"]);
     const ofAll = [summaryText(all, style), summaryText(all, style, { hasReport: true }), allHtml(all), allJunit(all)];
-    return [verdictText(verdict, style), reportHtml(verdict), reportJunit(verdict), ...ofAll];
+    return [
+      verdictText(verdict, style),
+      reportHtml(verdict),
+      reportJunit(verdict),
+      JSON.stringify(findingsOf(verdict)),
+      ...ofAll,
+    ];
   };
   for (const report of reportsOf(history)) assert.doesNotMatch(report, /would have been throttled/);
   for (const report of reportsOf({ ...history, overCapacity: [{ table: "Things", reason: provisioned, count: 9 }] })) {
     assert.match(report, /Writes of Things would have been throttled at least 9 times: the provisioned throughput/);
   }
+});
+
+test("a drill with a built-in load does not list the kinds of an application's bugs", async () => {
+  const history = await passing();
+  const textOf = (load: History["drill"]["load"]) =>
+    verdictText(buildVerdict({ ...history, drill: { ...history.drill, load } }), style);
+  assert.match(textOf(undefined), /no findings: none in \d+ requests; checked: applied twice/);
+  assert.match(textOf({ name: "counter", perSecond: 10 }), /no findings: none in \d+ requests\n/);
 });

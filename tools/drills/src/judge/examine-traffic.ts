@@ -27,7 +27,7 @@ import { measureMachine } from "../measure/overload.ts";
 import type { Tolerate } from "../measure/tolerances.ts";
 import { runDetectors } from "../rules/detectors/detect-findings.ts";
 import { attributeToUser } from "../rules/detectors/repeated-by-user.ts";
-import { isAlarmAssertion, isBound, isCustomAssertion, isUserAssertion } from "../spec/drill.ts";
+import { hasBuiltInLoad, isAlarmAssertion, isBound, isCustomAssertion, isUserAssertion } from "../spec/drill.ts";
 import { checkExit, type Evidence } from "./assertions.ts";
 import type { BoundEvidence } from "./confirm-bound.ts";
 import type { DrillVerdict } from "./drill-verdict.ts";
@@ -108,6 +108,7 @@ export function examineTraffic(
     hasFaults: faults.some((fault) => !isEnvironment(fault, times)),
     regions: regions?.summary,
     results: readBack.results,
+    hasBuiltInLoad: hasBuiltInLoad(drill),
     ...routeEvidenceOf(users),
     lastOutsideFault: faults.find(({ outside, ended }) => outside && ended === times.faultsEnded),
     ...findingEvidenceOf(watched, traffic, kept),

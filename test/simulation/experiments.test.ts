@@ -162,6 +162,7 @@ test("items whose only replica is lost are reported as destroyed, and all others
 cluster: { replicas: 1, partitions: 9, failureTimeout: 3s }
 load: { kv: 50, timeout: "200ms", retries: 0 }
 steps: [{ node: lose, target: leader of Items }]
+assertions: [{ destroyedItems: 100 }]
 recovery: 1s`);
   assert.match(results.summary, /^The steps destroyed \d\d+ items .* No other write was lost: 1 run read back \d\d+ /);
   assert.deepEqual([results.runs[0]?.measures.failoverMs, results.runs[0]?.measures.fullReplicationMs], [null, null]);
@@ -259,7 +260,7 @@ for (const [steps, untested] of [
     1,
   ],
   [`{ ${lost}, key: drill-kv-1, nth: 2 }`, 0],
-  [`{ ${lost}, key: a, optional: true }`, 0],
+  [`{ ${lost}, key: a, optional: true }, { ${lost} }`, 0],
   ["{ fault: endpoint, effect: silent, for: 1s }", 0],
   ["{ fault: responses, effect: late, ms: 600000, for: 1s }", 0],
   [`{ ${lost}, target: router-1 }, { fault: kill, target: router-1, for: 100ms }`, 0],

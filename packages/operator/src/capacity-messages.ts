@@ -26,13 +26,34 @@ export interface Excess {
   readonly count: number;
 }
 
+export type ExceededLimit = Omit<Excess, "count">;
+
 export function unenforcedMessage(excess: Excess): string {
+  return exceededLimitMessage(excess, "--capacity enforce");
+}
+
+/** `setting` is what enforces the limits. */
+export function exceededLimitMessage(excess: ExceededLimit & Partial<Excess>, setting: string): string {
   const { reason, count } = excess;
+  const times = count === undefined ? "" : ` at least ${timesText(count)}`;
   const access = /^(Table|Index)Read/.test(reason) ? "Reads" : "Writes";
   return (
-    `${access} of ${usageName(excess)} would have been throttled at least ${timesText(count)}: ` +
-    `${meaningOf(reason)}. Its capacity was not enforced, as it is with --capacity enforce.`
+    `${access} of ${usageName(excess)} would have been throttled${times}: ` +
+    `${meaningOf(reason)}. Its capacity was not enforced, as it is with ${setting}.`
   );
+}
+
+/** `name` is that of the partition's table, followed by the index's if there is one. */
+export function excessOfPartition(
+  name: string,
+  { readsOver, writesOver }: Pick<PartitionUsage, "readsOver" | "writesOver">,
+): readonly Excess[] {
+  const [table = name, index] = name.split("/");
+  const owner = index === undefined ? "Table" : "Index";
+  return [
+    { table, index, reason: `${owner}ReadKeyRangeThroughputExceeded`, count: readsOver },
+    { table, index, reason: `${owner}WriteKeyRangeThroughputExceeded`, count: writesOver },
+  ];
 }
 
 export function usageName({ table, index }: Pick<TableOrIndexUsage, "table" | "index">): string {

@@ -41,7 +41,7 @@ for (const [reason, text, summary] of [
   ["sends no request", "load: { kv: 0.01 }", /^0 of 1 run passed/],
   [
     "loses all items",
-    "load: { kv: 20 }\ncluster: { zones: 1, replicas: 1 }\nsteps: [{ node: lose, target: az-1 }]",
+    "load: { kv: 20 }\ncluster: { zones: 1, replicas: 1 }\nsteps: [{ node: lose, target: az-1 }]\nassertions: [destroyedItems: 99]",
     /destroyed \d+ items/,
   ],
 ] as const) {

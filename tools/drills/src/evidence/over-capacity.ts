@@ -1,7 +1,7 @@
 // Counts the requests of a drill that exceeded a limit of capacity and were served, because the limit is not enforced.
 // Routers count them for tables and indexes, and storage nodes for partitions. A process that restarts loses its
 // counts since the last reading, so every result is a lower bound.
-import { usageName, type Excess } from "@azimuth/operator/capacity-messages.ts";
+import { excessOfPartition, usageName, type Excess } from "@azimuth/operator/capacity-messages.ts";
 import type { CapacityReport } from "@azimuth/operator/capacity-report.ts";
 import type { CapacityReading } from "./consumed-capacity.ts";
 
@@ -58,14 +58,11 @@ function countersOf({ tables, partitions }: CapacityReport): readonly Counter[] 
       ...Object.entries(over).map(([reason, count]) => ({ table, index, reason, count })),
       { table, index, count: Object.values(throttled).reduce((sum, count) => sum + count, 0) },
     ]),
-    ...partitions.flatMap(({ partition, table: name, readsOver, writesOver, refused }) => {
-      const [table = name, index] = name.split("/");
-      const [own, owner] = [{ table, index, partition }, index === undefined ? "Table" : "Index"];
-      return [
-        { ...own, reason: `${owner}ReadKeyRangeThroughputExceeded`, count: readsOver },
-        { ...own, reason: `${owner}WriteKeyRangeThroughputExceeded`, count: writesOver },
-        { ...own, count: refused },
-      ];
+    ...partitions.flatMap((usage) => {
+      const { partition, refused } = usage;
+      const over = excessOfPartition(usage.table, usage).map((excess) => ({ ...excess, partition }));
+      const { table, index } = over[0] as Excess;
+      return [...over, { table, index, partition, count: refused }];
     }),
   ];
 }

@@ -50,6 +50,8 @@ export interface Evidence {
   /** The number of compared responses of programs that call each other, which are evidence also without DynamoDB. */
   readonly comparedResponses?: number;
   readonly hasBuiltInLoad?: boolean;
+  /** Whether an assertion limits the share of failed calls. */
+  readonly limitsFailures?: boolean;
   readonly tolerate?: Tolerate;
   readonly regions?: RegionsSummary | undefined;
 }

@@ -1,5 +1,6 @@
 // Checks the assertions `errors` and `latency`.
 import { durationText } from "@azimuth/harness/duration.ts";
+import { quickFailuresText } from "@azimuth/runs/measures/bound-doubts.ts";
 import { untested } from "@azimuth/runs/measures/checked-assertion.ts";
 import { percentileOf } from "@azimuth/runs/measures/percentile.ts";
 import type { AssertionResult } from "../evidence/assertion-result.ts";
@@ -11,6 +12,7 @@ import { countExposed, percentText, resultOfShare, type FaultPeriod } from "./ex
 interface CallEvidence extends FaultPeriod {
   readonly stats: CallStats;
   readonly calls: readonly Call[];
+  readonly limitsFailures?: boolean;
 }
 
 const noCalls = "no DynamoDB call was made";
@@ -36,11 +38,34 @@ export function checkLatency(
   );
   const name = `p${assertion.percentile} latency is at most ${durationText(assertion.msMax)}`;
   if (ms === undefined) return untested(name, noCalls);
-  return resultOfShare(name, ms <= assertion.msMax, durationText(ms), {
+  const checked = resultOfShare(name, ms <= assertion.msMax, durationText(ms), {
     exposed: countExposed(calls, "call", evidence),
     total: calls.length,
     percentMax: 100 - assertion.percentile,
   });
+  return confirmLatency(checked, assertion, evidence);
+}
+
+/** Calls that fail at once are worse than slow ones, so they meet a limit only if another assertion judges them. */
+export function confirmLatency(
+  checked: AssertionResult,
+  { percentile, msMax }: { readonly percentile: number; readonly msMax: number },
+  evidence: CallEvidence,
+): AssertionResult {
+  if (checked.result !== "passed" || evidence.limitsFailures === true) return checked;
+  const durations = evidence.calls.map(({ began, ended, outcome }) =>
+    outcome === "failed" ? Infinity : ended - began,
+  );
+  return (percentileOf(durations, percentile) ?? 0) > msMax ? untested(checked.name, quickFailuresText) : checked;
+}
+
+/** Returns whether one of the assertions limits the share of failures of all kinds of calls. */
+export function limitsFailures(assertions: readonly Assertion[]): boolean {
+  return assertions.some((assertion) =>
+    assertion.kind === "measure"
+      ? ["failedPercent", "availabilityPercent", "userFailedPercent"].includes(assertion.measure)
+      : assertion.kind === "errors" || assertion.kind === "userErrors",
+  );
 }
 
 /** Returns the calls that the statistics cover. */

@@ -1,9 +1,11 @@
 // Keeps a bound on a measure from passing on incomplete evidence. A measure counts only what was recorded, whereas the
 // drill's assertion on the same quantity also knows what is missing, such as the calls while no router ran.
+import { measureOf } from "@azimuth/runs/measures/all-measures.ts";
 import type { Bound } from "@azimuth/runs/measures/bounds.ts";
 import type { AssertionResult } from "../evidence/assertion-result.ts";
 import { isUserAssertion, type UserAssertion } from "../spec/drill.ts";
 import { checkAssertion, type Evidence } from "./assertions.ts";
+import { confirmLatency, measuredCalls } from "./call-limits.ts";
 import { checkUserAssertion, type UserEvidence } from "./user-assertions.ts";
 
 export interface BoundEvidence {
@@ -18,11 +20,22 @@ type Counterpart = Parameters<typeof checkAssertion>[0] | UserAssertion;
 /** Returns the result of the corresponding assertion, if only the bound has passed. */
 export function confirmBound(bound: Bound, checked: AssertionResult, evidence: BoundEvidence): AssertionResult {
   const counterpart = counterpartOfMax(bound) ?? (evidence.hasOwnRequests ? undefined : counterpartOfMin(bound));
-  if (checked.result !== "passed" || counterpart === undefined) return checked;
+  if (checked.result !== "passed") return checked;
+  if (counterpart === undefined) return confirmCallLatency(bound, checked, evidence.ofCalls);
   const other = isUserAssertion(counterpart)
     ? evidence.ofUsers && checkUserAssertion(counterpart, evidence.ofUsers)
     : checkAssertion(counterpart, evidence.ofCalls);
   return other === undefined || other.result === "passed" ? checked : { ...other, name: checked.name };
+}
+
+function confirmCallLatency({ measure, max }: Bound, checked: AssertionResult, evidence: Evidence): AssertionResult {
+  const { needs, percentile } = measureOf(measure);
+  if (max === undefined || percentile === undefined || !needs.includes("calls")) return checked;
+  const { faultsBegan, faultsEnded } = evidence.times;
+  const calls = measuredCalls(evidence).filter(({ began, ended }) =>
+    evidence.hasFaults ? ended >= faultsBegan && began < faultsEnded : began < faultsBegan,
+  );
+  return confirmLatency(checked, { percentile, msMax: max }, { ...evidence, calls });
 }
 
 function counterpartOfMax({ measure, max }: Bound): Counterpart | undefined {

@@ -13,6 +13,7 @@ import { countsUnderOverload } from "../rules/apply-rules.ts";
 import type { UserAssertion } from "../spec/drill.ts";
 import { slowMs } from "../spec/thresholds.ts";
 import { checkAssertion, type Evidence } from "./assertions.ts";
+import { limitsFailures } from "./call-limits.ts";
 import type { DrillVerdict } from "./drill-verdict.ts";
 import { checkUserAssertion, type UserEvidence } from "./user-assertions.ts";
 
@@ -60,7 +61,8 @@ export function judgeCallAssertion(
   evidence: Evidence,
   { drill, faults, log, machine }: Pick<History, "drill" | "faults" | "log"> & { readonly machine: SlowMachine },
 ): JudgedAssertion {
-  const [result, { times, resilience }] = [checkAssertion(assertion, evidence), evidence];
+  const { times, resilience } = evidence;
+  const result = checkAssertion(assertion, { ...evidence, limitsFailures: limitsFailures(drill.assertions) });
   // An application may have overloaded the machine with its own backlog.
   const isOwnLoad = drill.load === undefined && resilience.backlog?.hasDelayedRecovery === true;
   if (result.result !== "failed" || machine.periods.length === 0 || isOwnLoad) return { result };

@@ -1,25 +1,32 @@
 // Measures the record of a simulated run, and checks a file's assertions on it with the code that judges a real drill.
 // Beside the file format, it is all that experiments may import from this package.
 import { serializeEffect } from "@azimuth/faults/legacy-names.ts";
+import { durationText } from "@azimuth/harness/duration.ts";
 import { connectionErrors, type RequestRecord } from "@azimuth/operator/request-record.ts";
 import { tableInputOf, type Tables } from "@azimuth/runs/loads/load.ts";
+import { findDoubt } from "@azimuth/runs/measures/bound-doubts.ts";
 import { checkBound } from "@azimuth/runs/measures/bounds.ts";
 import { untested, type CheckedAssertion } from "@azimuth/runs/measures/checked-assertion.ts";
 import { measureRecord, type Measured } from "@azimuth/runs/measures/measure-record.ts";
 import type { ItemKey, RecordedAttempt, RecordedRequest } from "@azimuth/runs/record/recorded-request.ts";
 import type { Period, RunRecord } from "@azimuth/runs/record/run-record.ts";
+import type { DrillTimes } from "../evidence/drill-times.ts";
 import type { Call } from "../evidence/traffic/calls.ts";
 import { segmentsOf } from "../evidence/traffic/segments.ts";
 import { defineTables } from "../evidence/traffic/table-definitions.ts";
-import { readTraffic } from "../evidence/traffic/traffic.ts";
+import { readTraffic, type Traffic } from "../evidence/traffic/traffic.ts";
 import { unseenByClient } from "../evidence/traffic/unanswered-calls.ts";
-import { computeCallStats } from "../measure/calls/call-stats.ts";
+import { computeCallStats, type CallStats } from "../measure/calls/call-stats.ts";
+import { overlap } from "../measure/calls/outage-periods.ts";
+import { findUncheckedPeriod } from "../measure/calls/unchecked-calls.ts";
 import { isIgnored } from "../measure/findings/group-findings.ts";
 import { measureResilience } from "../measure/resilience/resilience.ts";
 import { timeoutSlackMs } from "../measure/resilience/unanswered-requests.ts";
 import { runDetectors } from "../rules/detectors/detect-findings.ts";
 import { isBound, type Assertion, type Drill } from "../spec/drill.ts";
+import { slowMs } from "../spec/thresholds.ts";
 import { checkAssertion, type Evidence } from "./assertions.ts";
+import { limitsFailures } from "./call-limits.ts";
 import { confirmBound } from "./confirm-bound.ts";
 import { findingEvidenceOf } from "./finding-evidence.ts";
 import { callEvidenceOf } from "./measure-history.ts";
@@ -51,12 +58,18 @@ const simulatedKinds = [
 
 type SimulatedAssertion = Assertion & { readonly kind: (typeof simulatedKinds)[number] };
 
-/** `ownCalls` differ from the record's requests for a script, whose actions make any number of calls. */
+interface OwnLoad {
+  /** A script's calls. The record's requests are its actions, which make any number of calls. */
+  readonly calls?: readonly RecordedRequest[] | undefined;
+  /** Whether a fall in the rate of calls is damage. A built-in load cannot stop, and a ramp falls by its plan. */
+  readonly isSteady: boolean;
+}
+
 export function judgeRecord(
-  { assertions, ignore }: Pick<Drill, "assertions" | "ignore">,
+  { assertions, ignore, simulatedSteps = [] }: Pick<Drill, "assertions" | "ignore" | "simulatedSteps">,
   record: RunRecord,
   log: RouterLog,
-  ownCalls = record.requests ?? [],
+  { calls: ownCalls = record.requests ?? [], isSteady }: OwnLoad,
 ): { readonly measured: Measured; readonly assertions: readonly CheckedAssertion[] } {
   const faults = record.steps.filter(({ isFault }) => isFault);
   const { began, measuredFrom, loadEnded } = record.times;
@@ -66,22 +79,42 @@ export function judgeRecord(
   const calls = ownCalls
     .map((request, number) => callOf(request, number, log, faults))
     .sort((one, other) => one.began - other.began);
-  // An open-loop load cannot stop, so any fall in its traffic is planned.
-  const stats = computeCallStats(calls, times, [], false);
+  const stats = computeCallStats(calls, times, [], isSteady && faults.length > 0);
   const resilience = measureResilience(calls, times, stats);
   const seen = { calls, times, stats, resilience, hasFaults: faults.length > 0 };
-  const evidence = { ...seen, ...detectFindings(log, loadEnded, ignore) };
+  const found = detectFindings(log, loadEnded, ignore);
+  // In a search, other seeds check what the crashes of routers hide in this one.
+  const isSearch = simulatedSteps.some(({ kind }) => kind === "random");
+  const missingAnalysis = found.missingAnalysis ?? (isSearch ? undefined : findUnrecordedFaults(calls, log, times));
+  const evidence = { ...seen, ...found, missingAnalysis, limitsFailures: limitsFailures(assertions) };
   const findings = assertions.some(needsRouterLog) ? evidence.findings.length : undefined;
-  const measured = measureRecord({ ...record, findings, calls: callEvidenceOf(seen) });
+  const whole = { ...record, findings, calls: callEvidenceOf(seen) };
+  const measured = measureRecord(whole);
   const check = (assertion: Assertion): CheckedAssertion => {
     if (!canSimulate(assertion)) return untested(assertion.kind, "it needs a real cluster");
     if (!isBound(assertion)) return checkAssertion(assertion, evidence);
-    const checked = checkBound(assertion, measured);
-    // A simulation records every request, so only these can lack their evidence.
-    if (!["findings", "amplification", "outageMs"].includes(assertion.measure)) return checked;
+    const checked = checkBound(assertion, measured, findDoubt(assertion, whole, evidence));
     return confirmBound(assertion, checked, { ofCalls: evidence, ofUsers: undefined, hasOwnRequests: true });
   };
-  return { measured, assertions: assertions.map(check) };
+  return { measured, assertions: assertions.map((each) => confirmSteadyState(each, check(each), stats)) };
+}
+
+/**
+ * A recovery is a return to the steady state, so a slow one hides slow calls after the faults. A real drill would end
+ * there, but an experiment may be about an overloaded or distant cluster, and can still check all else.
+ */
+function confirmSteadyState(assertion: Assertion, checked: CheckedAssertion, { before }: CallStats): CheckedAssertion {
+  const isOfRecovery = isBound(assertion) ? assertion.measure === "callRecoveryMs" : assertion.kind === "recovery";
+  const p99Ms = before.p99Ms ?? 0;
+  return isOfRecovery && checked.result === "passed" && p99Ms >= slowMs
+    ? untested(checked.name, `the steady state was already slow, with a p99 of ${durationText(slowMs)} or more`)
+    : checked;
+}
+
+function findUnrecordedFaults(calls: readonly Call[], { gaps }: RouterLog, times: DrillTimes): string | undefined {
+  if (gaps.length === 0) return undefined;
+  const recorded: Pick<Traffic, "calls"> = { calls: calls.filter((call) => !gaps.some((gap) => overlap(gap, call))) };
+  return findUncheckedPeriod(calls, [recorded as Traffic], times);
 }
 
 export function canSimulate(assertion: Assertion): assertion is SimulatedAssertion {
@@ -125,6 +158,7 @@ function callOf(request: RecordedRequest, number: number, log: RouterLog, faults
       ...unseenByClient,
       ...responseOf(attempt),
       ...(partitions.length === keys.length && { partitions }),
+      ...(request.isConsistent && keys.length > 0 && { input: '{"ConsistentRead":true}' }),
       ...(isInjected && serializeEffect("unknown")),
     })),
   };

@@ -1,6 +1,7 @@
 // Fills the record of a run from a drill's history, so that real runs have the measures of simulated ones.
 import { locateItem } from "@azimuth/runs/cluster/cluster-view.ts";
 import { profileOf } from "@azimuth/runs/loads/all-loads.ts";
+import { findDoubt } from "@azimuth/runs/measures/bound-doubts.ts";
 import { checkBound } from "@azimuth/runs/measures/bounds.ts";
 import { measureRecord, type Measured } from "@azimuth/runs/measures/measure-record.ts";
 import {
@@ -15,6 +16,7 @@ import type { History } from "../evidence/history.ts";
 import { isFailure, isThrottled, type Call } from "../evidence/traffic/calls.ts";
 import { connectionErrors, type RequestRecord } from "@azimuth/operator/request-record.ts";
 import { isBound, isMeasured } from "../spec/drill.ts";
+import { limitsFailures } from "./call-limits.ts";
 import { confirmBound, type BoundEvidence } from "./confirm-bound.ts";
 import type { DrillVerdict } from "./drill-verdict.ts";
 
@@ -36,10 +38,14 @@ export function withMeasures(
 ): Partial<Measured> & Pick<DrillVerdict, "assertions"> {
   const { assertions } = checked;
   if (evidence === undefined || !isMeasured(history.drill)) return { assertions };
-  const measured = measureRecord({ ...recordOf(history, evidence.ofCalls.calls), ...verdictEvidenceOf(checked) });
+  const record = { ...recordOf(history, evidence.ofCalls.calls), ...verdictEvidenceOf(checked) };
+  const measured = measureRecord(record);
+  const ofCalls = { ...evidence.ofCalls, limitsFailures: limitsFailures(history.drill.assertions) };
   const bounds = history.drill.assertions
     .filter(isBound)
-    .map((bound) => confirmBound(bound, checkBound(bound, measured), evidence));
+    .map((bound) =>
+      confirmBound(bound, checkBound(bound, measured, findDoubt(bound, record, ofCalls)), { ...evidence, ofCalls }),
+    );
   return { ...measured, assertions: [...assertions, ...bounds] };
 }
 

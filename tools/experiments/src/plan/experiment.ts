@@ -56,6 +56,10 @@ export function failingAtErrors(point: Point): Point {
   return load?.script ? { ...point, load: { ...load, script: { onError: "fail", ...load.script } } } : point;
 }
 
+export function hasSteps({ faults, nodeSteps, simulatedSteps = [] }: Point): boolean {
+  return faults.length + nodeSteps.length + simulatedSteps.length > 0;
+}
+
 /** Returns whether the point has random faults. Its runs then end with the first seed that fails. */
 export function isSearch(point: AnyPoint & Pick<Point, "simulatedSteps">): boolean {
   return point.simulatedSteps?.some(({ kind }) => kind === "random") === true;

@@ -50,9 +50,8 @@ export function searchGaps(experiment: Experiment, runs: readonly Run[]): readon
 
 function countFaults({ points }: Experiment, runs: readonly Run[]): number {
   return sumOf(
-    runs.map(
-      ({ point, steps, ineffectiveSteps = 0 }) =>
-        steps.length - ineffectiveSteps - (points[point]?.nodeSteps.length ?? 0),
+    runs.map(({ point, steps, ineffectiveSteps = 0 }) =>
+      Math.max(0, steps.length - ineffectiveSteps - (points[point]?.nodeSteps.length ?? 0)),
     ),
   );
 }

@@ -1,29 +1,41 @@
-// Finds the faults of requests (`responses`, `endpoint`, `stale-reads`) that affected no request, and so tested
-// nothing. As in a drill, the evidence is in the routers' request logs. A log is bounded and ends with its process, so
-// it is read throughout the run, and before each fault.
-import { isResponseFault, type RequestFault } from "@azimuth/faults/fault-names.ts";
+// Finds the steps that affected no request, and so tested nothing. For a fault that selects requests, the evidence is
+// in the routers' request logs, as in a drill. A log is bounded and ends with its process, so it is read throughout the
+// run, and before each fault. Any other step needs a call of the load, of a kind that the catalog says it affects.
+import { mayAffect } from "@azimuth/faults/affected-requests.ts";
+import { isRequestFault, isResponseFault, type RequestFault } from "@azimuth/faults/fault-names.ts";
+import { propertiesOf } from "@azimuth/faults/fault-properties.ts";
 import { matchesKey, namesKeys } from "@azimuth/faults/key-filter.ts";
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import { injectedEffect } from "@azimuth/faults/legacy-names.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import { profileOf } from "@azimuth/runs/loads/all-loads.ts";
 import type { Tables } from "@azimuth/runs/loads/load.ts";
+import type { RecordedRequest } from "@azimuth/runs/record/recorded-request.ts";
+import type { StepSpan } from "@azimuth/runs/record/run-record.ts";
 import type { World } from "@azimuth/simulation/world/world.ts";
 import type { Point } from "../plan/experiment.ts";
 
-export interface WatchedFault {
-  readonly fault: RequestFault;
-  readonly description: string;
+export interface WatchedStep {
+  /** Undefined for a `node` step. */
+  readonly fault?: FaultSpec;
+  readonly span: StepSpan;
+  readonly isOptional?: boolean;
+}
+
+type ResponseFault = Extract<RequestFault, { readonly kind: "responses" | "endpoint" }>;
+
+interface SelectingStep extends WatchedStep {
+  readonly fault: ResponseFault;
   readonly processes: readonly string[];
-  readonly isOptional: boolean;
 }
 
 export class FaultEvidence {
   readonly #world: World;
   readonly #point: Point;
   readonly #tables: Tables;
-  /** The faults without evidence so far, each with the virtual time at which it began. */
-  readonly #beganByFault = new Map<WatchedFault, number>();
+  /** The selecting faults without evidence so far, each with the virtual time at which it began. */
+  readonly #beganByFault = new Map<SelectingStep, number>();
+  readonly #others: WatchedStep[] = [];
   /** The number of the last record that was read from each log. A restarted router has a new log. */
   readonly #lastByLog = new WeakMap<object, number>();
 
@@ -33,14 +45,33 @@ export class FaultEvidence {
     this.#point = point;
   }
 
-  /** The faults that have affected no request until the last `read`. */
-  get untested(): readonly WatchedFault[] {
-    return [...this.#beganByFault.keys()];
+  /** Notes a step that begins now, in these processes. */
+  watch(step: WatchedStep, processes: readonly string[] = []): void {
+    const { fault } = step;
+    if (fault === undefined || !isResponseFault(fault)) this.#others.push(step);
+    else this.#beganByFault.set({ ...step, fault, processes }, this.#world.now());
   }
 
-  /** Notes a fault that begins now. */
-  watch(fault: WatchedFault): void {
-    this.#beganByFault.set(fault, this.#world.now());
+  /** Returns the steps that have affected no request until the last `read`. `calls` are undefined without a load. */
+  findUntested(calls: readonly RecordedRequest[] | undefined): readonly WatchedStep[] {
+    // Without a load, a step that affects the whole cluster is the subject. A slow disk can then delay its elections.
+    const isOfCluster = ({ fault }: WatchedStep): boolean =>
+      fault === undefined || propertiesOf(fault).affects === "all";
+    const isTested = (step: WatchedStep): boolean =>
+      calls === undefined
+        ? this.#others.some(isOfCluster) && !(step.fault && isRequestFault(step.fault))
+        : calls.some((call) => this.#meets(step, call));
+    return [...this.#beganByFault.keys(), ...this.#others.filter((step) => !isTested(step))];
+  }
+
+  #meets({ fault, span }: WatchedStep, call: RecordedRequest): boolean {
+    const { affects, duration } = fault === undefined ? {} : propertiesOf(fault);
+    if (affects === "impaired" && this.#others.length === 1) return false;
+    // The effects of a restart, a lost disk or a change of nodes outlast the step.
+    const ended = duration === "required" ? span.ended : Infinity;
+    if (call.ended < span.began || call.began > ended) return false;
+    const isConsistent = call.isConsistent ?? !profileOf(this.#point.load).hasEventualReads;
+    return fault === undefined || mayAffect(fault, { ...call, isConsistent });
   }
 
   /** Reads the records that are new since the last call. */
@@ -70,10 +101,8 @@ export class FaultEvidence {
   }
 
   /** The filters tell apart simultaneous faults with the same effect. */
-  #affects(fault: RequestFault, request: RequestRecord): boolean {
+  #affects(fault: ResponseFault, request: RequestRecord): boolean {
     const { operation, keys, tables } = request;
-    const profile = profileOf(this.#point.load);
-    if (fault.kind === "stale-reads") return /GetItem$|^(Query|Scan)$/.test(operation) && profile.hasEventualReads;
     const hasKey = (text: string): boolean =>
       tables.some((table) => {
         const key = JSON.parse(text) as Readonly<Record<string, Readonly<Record<string, string>>>>;
@@ -89,7 +118,7 @@ export class FaultEvidence {
   }
 
   /** A response that is held beyond the run's end has no record. It is evidence if only this fault can hold it. */
-  #holdsAlone(fault: RequestFault): boolean {
+  #holdsAlone(fault: ResponseFault): boolean {
     const holding = this.#point.faults.filter((step) => ["late", "silent"].includes(effectOf(step.fault)));
     return holding.length === 1 && holding[0]?.fault === fault;
   }

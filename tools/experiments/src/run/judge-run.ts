@@ -7,7 +7,7 @@ import { nothingMeasured } from "@azimuth/runs/measures/measure-record.ts";
 import { recoveredForMs } from "@azimuth/runs/measures/request-measures.ts";
 import type { Sample } from "@azimuth/runs/record/run-record.ts";
 import { failureSentence } from "@azimuth/runs/script/script-failure.ts";
-import type { Point } from "../plan/experiment.ts";
+import { hasSteps, isSearch, type Point } from "../plan/experiment.ts";
 import type { AnyResult, RunResult, SimulatedRun, StoppedRun } from "./run-result.ts";
 import { timeSeriesOf } from "./time-series.ts";
 
@@ -15,11 +15,15 @@ const eventsMax = 200;
 
 export function judgeRun(point: Point, record: SimulatedRun): RunResult {
   const { times, audit, failure, ineffectiveSteps, allEvents: events } = record;
-  const { measured, assertions } = judgeRecord(point, record, record.routerLog, record.scriptCalls);
+  const { measured, assertions } = judgeRecord(point, record, record.routerLog, {
+    calls: record.scriptCalls,
+    isSteady: point.load?.script !== undefined && record.rate.length <= 1 && audit?.hasArrivals !== true,
+  });
   const ofLoad = problemsOfAudit(audit);
-  const others = audit?.isUntested
-    ? { gaps: [...record.stepProblems, ...ofLoad] }
-    : { failures: ofLoad, gaps: record.stepProblems };
+  const others = {
+    failures: [...(audit?.isUntested ? [] : ofLoad), ...problemsOfLoss(point, record)],
+    gaps: [...problemsOfSteps(point, record), ...(audit?.isUntested ? ofLoad : [])],
+  };
   const since = (at: number): number => Math.round(at - times.began);
   return {
     ...conclude(assertions, others),
@@ -92,6 +96,20 @@ export function conclude(
   return { outcome, problems: [...failures, ...gaps], assertions };
 }
 
+/** Destroyed items are lost acknowledged writes. Only a file's own limit on them makes that acceptable. */
+function problemsOfLoss({ assertions }: Point, { destroyedItems = 0 }: SimulatedRun): readonly string[] {
+  const isBounded = assertions.some((each) => each.kind === "measure" && each.measure === "destroyedItems");
+  return destroyedItems === 0 || isBounded
+    ? []
+    : ['The steps destroyed acknowledged writes. The assertion "destroyedItems" sets how many items may be lost.'];
+}
+
+/** A search needs an effective fault only in some of its runs (search-answer.ts). */
+function problemsOfSteps(point: Point, { stepProblems, steps, ineffectiveSteps }: SimulatedRun): readonly string[] {
+  const isUntested = hasSteps(point) && !isSearch(point) && steps.length === ineffectiveSteps;
+  return isUntested && stepProblems.length === 0 ? ["No step affected a request."] : stepProblems;
+}
+
 function problemsOfAudit(audit: LoadAudit | undefined): readonly string[] {
   if (audit === undefined || audit.passed) return [];
   if (audit.problems?.length) return audit.problems;
@@ -115,6 +133,7 @@ function notesOf({ cluster, load, nodeSteps }: Point, record: SimulatedRun): rea
       cluster.capacity !== "enforce" &&
       `Capacity limits are off, so the provisioned capacity of ${provisioned.join(", ")} throttled no request. ` +
         '"cluster: { capacity: enforce }" turns them on.',
+    ...record.exceededLimits,
     last.withoutQuorum > 0 &&
       "A partition never regained its quorum, so its items are unreadable and the times of healing have no value.",
     last.withoutQuorum === 0 &&

@@ -18,11 +18,12 @@ import type { ItemKey } from "@azimuth/runs/record/recorded-request.ts";
 import type { ScriptFailure } from "@azimuth/runs/script/script-failure.ts";
 import { within } from "@azimuth/simulation/checks/within.ts";
 import { machineDefaults } from "../plan/cluster-settings.ts";
-import type { Point } from "../plan/experiment.ts";
+import { hasSteps, type Point } from "../plan/experiment.ts";
 import { healingMsMax } from "../plan/limits.ts";
 import { faultsOf, withFaults } from "../plan/random-faults.ts";
 import { explainCalls } from "../search/explain-calls.ts";
 import { awaitTransactions } from "./await-transactions.ts";
+import { ExceededLimits } from "./exceeded-limits.ts";
 import { FaultEvidence } from "./fault-evidence.ts";
 import { inspectControlPlane } from "./inspect-groups.ts";
 import { RouterLogReader } from "./router-log.ts";
@@ -84,16 +85,17 @@ async function runLoad(run: Run, hooks: RunHooks): Promise<SimulatedRun> {
   const { point, cluster, watch, evidence, steps, began } = run;
   const { world, machines, load, tables } = cluster;
   const logs = point.assertions.some(needsRouterLog) ? new RouterLogReader(world) : undefined;
+  const limits = new ExceededLimits(cluster);
   const advanceWhile = async (condition: () => boolean, until: number): Promise<void> => {
     while (world.now() < until && condition()) {
       await world.advance(Math.min(until, world.now() + sliceMs));
       evidence.read();
       logs?.read();
+      limits.read();
       hooks.progress?.(world.now() - began);
     }
   };
-  const hasSteps = point.faults.length + point.nodeSteps.length + (point.simulatedSteps?.length ?? 0) > 0;
-  const [measuredFrom, plannedEnd] = [began + (hasSteps ? point.steadyMs : 0), began + point.durationMs];
+  const [measuredFrom, plannedEnd] = [began + (hasSteps(point) ? point.steadyMs : 0), began + point.durationMs];
   const { recoveryMs } = point;
   const stopWatching = startWatching(cluster, steps);
   logs?.read();
@@ -118,8 +120,9 @@ async function runLoad(run: Run, hooks: RunHooks): Promise<SimulatedRun> {
   const audit = await auditLoad(cluster, watch, steps);
   // A request that a fault held until the end of the load has its record only now.
   evidence.read();
-  const required = evidence.untested.filter(({ isOptional }) => !isOptional);
-  const untested = required.map(({ description }) => `The step "${description}" affected no request.`);
+  const ineffective = evidence.findUntested(load?.calls ?? load?.requests);
+  const required = ineffective.filter(({ isOptional }) => isOptional !== true);
+  const untested = required.map(({ span }) => `The step "${span.description}" affected no request.`);
   const { rate, tracksStaleness } = profileOf(point.load);
   const { requests = [], gaps = [], hasDroppedBodies = false } = logs ?? {};
   const partitionOf: RouterLog["partitionOf"] = (item) => locateItem(watch.groups, item);
@@ -145,7 +148,8 @@ async function runLoad(run: Run, hooks: RunHooks): Promise<SimulatedRun> {
     destroyedItems: audit === undefined ? 0 : audit.destroyedItems,
     routerLog: { requests, gaps, hasDroppedBodies, tables, partitionOf, hasOnlyResponseFaults },
     stepProblems: [...steps.problems, ...untested],
-    ineffectiveSteps: evidence.untested.length,
+    ineffectiveSteps: ineffective.length,
+    exceededLimits: [...limits.sentences],
   };
 }
 

@@ -15,8 +15,10 @@ export type SimulatedRun = RunRecord &
   Pick<Evidence, "requests" | "partitions" | "events"> & {
     readonly scriptCalls: Evidence["requests"] | undefined;
     readonly stepProblems: readonly string[];
-    /** The number of steps that were to change responses, and met no request. */
+    /** The number of steps that affected no request. */
     readonly ineffectiveSteps: number;
+    /** A sentence for each limit of capacity that the load exceeded, and that was not enforced. */
+    readonly exceededLimits: readonly string[];
     /** The events of the whole cluster. */
     readonly allEvents: readonly ClusterEvent[];
     readonly hasControlQuorum: boolean;
@@ -72,7 +74,7 @@ export interface RunResult extends AnyResult {
   readonly failure?: RunFailure;
   readonly durationMs: number;
   readonly steps: readonly { readonly description: string; readonly beganMs: number; readonly endedMs: number }[];
-  /** The number of those steps that were to change responses, and met no request. Absent if there is none. */
+  /** The number of those steps that affected no request. Absent if there is none. */
   readonly ineffectiveSteps?: number;
   readonly events: readonly { readonly atMs: number; readonly kind: string; readonly sentence: string }[];
   /** The number of further events. */

@@ -174,9 +174,7 @@ export class StepRunner {
         if (affectsNodes) this.#watch.noteHealed(world.now(), names);
       });
       if (injected === undefined) this.problems.push(`The step "${span.description}" found no process to affect.`);
-      else if (isRequestFault(fault)) {
-        this.#evidence.watch({ fault, description: span.description, processes: injected.names, isOptional });
-      }
+      else this.#evidence.watch({ fault, span, isOptional }, injected.names);
       balancer.noteCrashes();
       this.look();
       onInjected?.();
@@ -202,7 +200,7 @@ export class StepRunner {
     this.problems.push(...problems);
     if (names.length === 0 && change !== "rolling-restart") return done(true);
     if (change !== "lose") return void this.#operate({ ...step, change }, names).then(done);
-    this.#addSpan(describeNodeStep(step, names), false);
+    this.#evidence.watch({ span: this.#addSpan(describeNodeStep(step, names), false) });
     this.#watch.noteAffected(world.now(), names, step);
     for (const name of names) {
       this.damagedNodes.add(name);
@@ -218,12 +216,13 @@ export class StepRunner {
     const { change } = step;
     const names = change === "add" ? [] : [...targets];
     const span: StepSpan = this.#addSpan(describeNodeStep(step, names), false);
+    this.#evidence.watch({ span });
     for (const name of change === "undo" ? names : []) this.#undoneAtByNode.set(name, world.now());
     const isUndone = (): boolean =>
       change === "drain" && names.some((name) => (this.#undoneAtByNode.get(name) ?? 0) > span.began);
     const interrupt: Interrupt = (kind, target, forMs) =>
       new Promise((onInjected) =>
-        this.#beginFault({ kind, target, ...(forMs !== undefined && { forMs }) }, { onInjected }),
+        this.#beginFault({ kind, target, ...(forMs !== undefined && { forMs }) }, { onInjected, isOptional: true }),
       );
     const end = await performOperation(
       {

@@ -47,6 +47,8 @@ export interface LoadAudit {
   readonly name?: string;
   /** Whether a script has a check. */
   readonly hasCheck?: boolean;
+  /** Whether a script chooses the times of its actions. */
+  readonly hasArrivals?: boolean;
   /** The tables of a script that have had provisioned capacity. */
   readonly provisionedTables?: readonly string[];
   /** Present if a script has failed. */

@@ -73,7 +73,8 @@ export function refuseUnusedBounds(file: Fields, bounds: readonly Bound[], { var
   );
 }
 
-export function checkBound(bound: Bound, run: Measured): CheckedAssertion {
+/** `doubt` is a reason why the bound must not pass (bound-doubts.ts). */
+export function checkBound(bound: Bound, run: Measured, doubt = doubtOfModel(bound, run)): CheckedAssertion {
   const { measure, min, max } = bound;
   const limits = Object.entries({ "at least": min, "at most": max }).flatMap(([words, limit]) =>
     limit === undefined ? [] : `${words} ${limitText(measureOf(measure).unit, limit)}`,
@@ -81,7 +82,13 @@ export function checkBound(bound: Bound, run: Measured): CheckedAssertion {
   const name = `${measure} is ${limits.join(" and ")}`;
   const [holds, actual, samples] = [holdsIn(bound, run), measuredText(measure, run), run.samples?.[measure]];
   if (holds === undefined) return untested(name, actual);
+  if (holds && doubt !== undefined) return untested(name, doubt);
   return resultOf(name, holds, actual, samples === undefined ? oneRun : { count: samples, unit: "request" });
+}
+
+function doubtOfModel({ measure, max }: Bound, run: Measured): string | undefined {
+  const isLow = max !== undefined && measureOf(measure).growsWithLoad && run.never.includes("completionMs");
+  return isLow ? "the run ended before the load had reached its total" : undefined;
 }
 
 /** Unlike a measured value, a limit keeps its digits. */

@@ -73,6 +73,7 @@ export const capacityMeasures = {
       const indexes = resourcesOf(record).slice(1);
       return indexes.length === 0 ? null : sumOf(indexes.map(({ partitions }) => partitions));
     },
+    growsWithLoad: true,
   }),
   costDollars: defineMeasure({
     label: "cost",
@@ -81,6 +82,7 @@ export const capacityMeasures = {
     needs: [],
     meaning: "the price of the run's served requests or provisioned capacity",
     ofModel: (record) => sumOf(resourcesOf(record).map((_, position) => costOf(record.periods, position, record))),
+    growsWithLoad: true,
   }),
   storageDollars: defineMeasure({
     label: "storage per month",
@@ -90,6 +92,7 @@ export const capacityMeasures = {
     meaning: "the monthly price of the table and its indexes at the end",
     ofModel: (record) =>
       record.regions * sumOf(resourcesOf(record).map((resource) => storageCost(resource, record.tableClass))),
+    growsWithLoad: true,
   }),
   possibleThrottledPercent: defineMeasure({
     label: "throttled if unfavourable",

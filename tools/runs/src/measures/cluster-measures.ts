@@ -1,6 +1,6 @@
 // The measures of what happens inside a cluster: elections, quorums, moves of replicas, and the load of its nodes.
 import type { ClusterEvent } from "@azimuth/cluster/events/cluster-event.ts";
-import type { Evidence, PartitionHistory, Sample, Schedule } from "../record/run-record.ts";
+import type { Evidence, PartitionHistory, RunRecord, Sample, Schedule } from "../record/run-record.ts";
 import { durationOf, maxOf, meanOf, periodsOf, ratioOf, sumOf } from "./arithmetic.ts";
 import { defineMeasure, never } from "./measure.ts";
 
@@ -20,6 +20,7 @@ export const clusterMeasures = {
     needs: ["events"],
     meaning: "the number of elections and leadership transfers",
     of: (record) => eventsOf(record).filter(({ kind, cause }) => kind === "election" && cause !== "new-group").length,
+    doubtOf: ({ events }) => (events.awaitsLeader ? "a partition never got a new leader" : undefined),
   }),
   noQuorumMs: defineMeasure({
     label: "time without a quorum",
@@ -28,6 +29,7 @@ export const clusterMeasures = {
     needs: ["partitions"],
     meaning: "the time for which some partition had no majority of running, connected replicas",
     of: ({ partitions }) => sumOf(durationsOf(partitions, "withoutQuorum")),
+    doubtOf: lackOfSteps,
   }),
   noQuorumPercent: defineMeasure({
     label: "partitions without a quorum",
@@ -38,6 +40,7 @@ export const clusterMeasures = {
       "the largest share of partitions without a quorum at one time. A majority of replicas that reach each " +
       "other is a quorum, even if the routers cannot reach it",
     of: ({ partitions }) => maxOf(partitions.samples.map((sample) => (100 * sample.withoutQuorum) / sample.partitions)),
+    doubtOf: lackOfSteps,
   }),
   quorumLossPercent: defineMeasure({
     label: "runs that lost a quorum",
@@ -48,6 +51,7 @@ export const clusterMeasures = {
     isShareOfRuns: true,
     meaning: "the share of runs in which some partition had no quorum",
     of: ({ partitions }) => (durationsOf(partitions, "withoutQuorum").length > 0 ? 100 : 0),
+    doubtOf: lackOfSteps,
   }),
   destroyedItems: defineMeasure({
     label: "items destroyed",
@@ -56,6 +60,7 @@ export const clusterMeasures = {
     needs: ["destroyedItems"],
     meaning: "the number of written items in partitions that lost a majority of their replicas permanently",
     of: ({ destroyedItems }) => destroyedItems,
+    doubtOf: lackOfSteps,
   }),
   fullReplicationMs: defineMeasure({
     label: "time to full replication",
@@ -64,6 +69,7 @@ export const clusterMeasures = {
     needs: ["partitions"],
     meaning: "the longest time from the loss of a replica until all partitions had all their replicas, up to date",
     of: ({ partitions }) => maxOf(durationsOf(partitions, "underReplicated")) ?? 0,
+    doubtOf: lackOfSteps,
   }),
   rebalanceMs: defineMeasure({
     label: "time until replicas had moved",
@@ -75,6 +81,7 @@ export const clusterMeasures = {
       const last = movesOf(record).at(-1);
       return last === undefined ? null : last.at - (record.steps[0] ?? record.times).began;
     },
+    doubtOf: unfinishedRepair,
   }),
   movedBytes: defineMeasure({
     label: "data moved",
@@ -83,6 +90,7 @@ export const clusterMeasures = {
     needs: ["partitions", "machines"],
     meaning: "the size of all snapshots, with the declared data",
     of: ({ partitions }) => lastOf(partitions).movedBytes,
+    doubtOf: unfinishedRepair,
   }),
   movedReplicas: defineMeasure({
     label: "replicas moved",
@@ -91,6 +99,7 @@ export const clusterMeasures = {
     needs: ["events"],
     meaning: "the number of replicas that were created on another node",
     of: (record) => movesOf(record).length,
+    doubtOf: unfinishedRepair,
   }),
   movedPercent: defineMeasure({
     label: "share of replicas moved",
@@ -102,6 +111,7 @@ export const clusterMeasures = {
       const { partitions } = record;
       return ratioOf(100 * movesOf(record).length, lastOf(partitions).partitions * partitions.replicas);
     },
+    doubtOf: unfinishedRepair,
   }),
   replicaBalance: defineMeasure({
     label: "imbalance of replicas",
@@ -148,8 +158,17 @@ export const clusterMeasures = {
     meaning: "the number of partitions at the end, after all splits",
     of: ({ partitions }) => lastOf(partitions).partitions,
     ofModel: ({ periods }) => periods.at(-1)?.resources[0]?.partitions ?? null,
+    growsWithLoad: true,
   }),
 };
+
+function lackOfSteps({ steps }: Schedule): string | undefined {
+  return steps.length === 0 ? "the run had no fault or operation" : undefined;
+}
+
+function unfinishedRepair({ partitions }: RunRecord): string | undefined {
+  return partitions && lastOf(partitions).underReplicated > 0 ? "a lost replica was never replaced" : undefined;
+}
 
 function eventsOf({ events, times }: Schedule & Pick<Evidence, "events">): readonly ClusterEvent[] {
   return events.list.filter(({ at }) => at >= times.measuredFrom);

@@ -95,7 +95,8 @@ export function measureModelRecord(record: ModelRecord): Measured {
   );
 }
 
-function divideRequests({ requests = [], times, steps }: RunRecord): Record<PeriodName, readonly RecordedRequest[]> {
+export function divideRequests(record: RunRecord): Record<PeriodName, readonly RecordedRequest[]> {
+  const { requests = [], times, steps } = record;
   return {
     steady: requests.filter(({ ended }) => ended < times.measuredFrom),
     measured: requests.filter(({ ended }) => ended >= times.measuredFrom),

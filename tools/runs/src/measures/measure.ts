@@ -1,6 +1,6 @@
 // The declaration of a measure. Files, assertions, reports, the editors' schema and the manual all derive from it.
 import type { ModelRecord } from "../record/model-record.ts";
-import type { Evidence, Schedule } from "../record/run-record.ts";
+import type { Evidence, RunRecord, Schedule } from "../record/run-record.ts";
 import type { Unit } from "./units.ts";
 
 export interface Measure<Needed extends keyof Evidence = keyof Evidence> {
@@ -18,6 +18,10 @@ export interface Measure<Needed extends keyof Evidence = keyof Evidence> {
   ofModel?(record: ModelRecord): number | null;
   /** Returns whether the true value may be higher. */
   isLowerBound?(record: Schedule & Pick<Evidence, Needed>): boolean;
+  /** Returns a clause if a low value proves nothing in this run. It receives the requests of all periods. */
+  doubtOf?(record: RunRecord & Pick<Evidence, Needed>): string | undefined;
+  /** Whether a load of the capacity model that has not reached its total leaves it too low. */
+  readonly growsWithLoad?: true;
   /** Returns the number of requests on which a share or a percentile rests. */
   samplesOf?(record: Schedule & Pick<Evidence, Needed>): number | undefined;
   /** The percentile of the latency that it is. */

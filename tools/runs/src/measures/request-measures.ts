@@ -133,6 +133,7 @@ export const requestMeasures = {
     meaning: "the share of successful reads that missed an acknowledged write",
     of: ({ requests }) => percentOf(servedReads(requests), ({ stalenessMs }) => stalenessMs > 0),
     samplesOf: ({ requests }) => servedReads(requests).length,
+    doubtOf: lackOfWrittenReads,
   }),
   stalenessMs: defineMeasure({
     label: "oldest stale read",
@@ -141,6 +142,7 @@ export const requestMeasures = {
     needs: ["requests", "staleness"],
     meaning: "the longest time for which a returned item had been outdated",
     of: ({ requests }) => maxOf(servedReads(requests).map(({ stalenessMs }) => stalenessMs)),
+    doubtOf: lackOfWrittenReads,
   }),
 };
 
@@ -172,6 +174,17 @@ function ofKind(requests: readonly RecordedRequest[], kind: RecordedRequest["kin
 
 function servedReads(requests: readonly RecordedRequest[]): readonly RecordedRequest[] {
   return ofKind(requests, "read").filter(hasSucceeded);
+}
+
+/** Only a read that follows an acknowledged write of its key can be stale. */
+function lackOfWrittenReads({ requests, times }: Schedule & Pick<Evidence, "requests">): string | undefined {
+  const writtenAtByKey = new Map<string | undefined, number>();
+  for (const { items, ended } of ofKind(requests, "write").filter(hasSucceeded).toReversed()) {
+    writtenAtByKey.set(items[0]?.key, ended);
+  }
+  const couldBeStale = ({ items, began, ended }: RecordedRequest): boolean =>
+    ended >= times.measuredFrom && began > (writtenAtByKey.get(items[0]?.key) ?? never);
+  return servedReads(requests).some(couldBeStale) ? undefined : 'no read followed a write of its key; lower "keys"';
 }
 
 function whileCopying({ requests, partitions }: Pick<Evidence, "requests" | "partitions">): readonly RecordedRequest[] {

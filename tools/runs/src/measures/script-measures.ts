@@ -49,6 +49,10 @@ export function scriptMeasure(measure: ScriptMeasureName): Measure {
     meaning: `the ${noun} of the ${unit === "percent" ? "true " : ""}values that the script recorded as ${name}`,
     of: ({ values, times }) => of(own(values, times.measuredFrom)),
     samplesOf: ({ values, times }) => own(values, times.measuredFrom).length,
+    doubtOf: ({ values, times }) =>
+      own(values, times.measuredFrom).length === 0
+        ? `the script recorded no ${name} after the steady state`
+        : undefined,
   });
 }
 

@@ -33,6 +33,9 @@ type Resource = Parameters<typeof storageCost>[0] & {
 
 type Directions = readonly ("read" | "write")[];
 
+/** A smaller value is an error of floating-point arithmetic. */
+const noiseMax = 1e-9;
+
 export function throttledPercentOf(periods: readonly ModelPeriod[], directions?: Directions): number | null {
   const offered = requestsOf(periods, "offered", directions);
   return offered === 0 ? null : rounded((100 * requestsOf(periods, "throttled", directions)) / offered);
@@ -46,6 +49,7 @@ export function requestsOf(
   return sumOf(periods.flatMap((period) => directions.map((each) => period[each][member] * period.seconds)));
 }
 
+/** A small share keeps one digit, so that a few throttled requests among millions exceed a limit of 0%. */
 export function rounded(value: number): number {
-  return Number(value.toFixed(3));
+  return Number(value.toFixed(3)) || (value < noiseMax ? 0 : Number(value.toPrecision(1)));
 }

@@ -13,6 +13,8 @@ export interface RecordedRequest {
   readonly attempts: readonly RecordedAttempt[];
   /** The time for which the item that a read returned had been outdated; 0 if it was current. The load sets it. */
   stalenessMs: number;
+  /** Present for a script's call that asks for a strongly consistent read. */
+  readonly isConsistent?: true;
   /** Only the action of a script has these. Its operation is that of its first call. */
   readonly label?: string;
   readonly client?: number;

@@ -60,7 +60,7 @@ export class ScriptLog {
   readonly #values: (RecordedValue & { readonly action: OpenRequest | undefined })[] = [];
   readonly #labels = new Set<string>();
   readonly #valueNames = new Set<string>();
-  readonly #unanswered = new Set<RecordedAttempt>();
+  readonly #callByUnanswered = new Map<Mutable<RecordedAttempt>, OpenRequest>();
   #attempts = 0;
 
   constructor(clock: Clock) {
@@ -78,8 +78,17 @@ export class ScriptLog {
 
   /** The age of the oldest attempt that has no response yet. */
   get longestWaitMs(): number {
-    const [oldest] = this.#unanswered;
+    const [oldest] = this.#callByUnanswered.keys();
     return oldest === undefined ? 0 : this.#clock.now() - oldest.began;
+  }
+
+  /** An attempt without a response counts as one whose client was still waiting, unless its response comes later. */
+  stopRecording(): void {
+    this.isRecording = false;
+    for (const [attempt, call] of this.#callByUnanswered) {
+      attempt.outcome = "disconnected";
+      call.ended = attempt.ended = this.#clock.now();
+    }
   }
 
   openRequest(): OpenRequest {
@@ -156,9 +165,10 @@ export class ScriptLog {
     }
     call.tables = tablesIn(input);
     call.items = itemsIn(input, this.tables);
-    this.#unanswered.add(attempt);
+    if (kind === "read" && /"ConsistentRead":true/.test(JSON.stringify(input))) call.isConsistent = true;
+    this.#callByUnanswered.set(attempt, call);
     return (outcome) => {
-      this.#unanswered.delete(attempt);
+      this.#callByUnanswered.delete(attempt);
       Object.assign(attempt, { outcome, ended: this.#clock.now() });
       Object.assign(call, { ended: attempt.ended, hasSucceeded: outcome === "completed" });
     };

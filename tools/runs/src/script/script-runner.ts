@@ -177,7 +177,7 @@ export class ScriptRunner {
     await this.#limited("the last action", () => Promise.all(this.#pending.keys())).catch((error: unknown) =>
       this.#giveUp(error),
     );
-    this.#deps.log.isRecording = false;
+    this.#deps.log.stopRecording();
   }
 
   /** An SDK has no timeout by default, so a correct script can wait forever for a router without power. */
@@ -296,7 +296,7 @@ export class ScriptRunner {
     const { actions, calls } = this.#deps.log;
     const hasCheck = this.#script.check !== undefined;
     const name = hasCheck ? "the script's check passes" : "the script runs without a bug";
-    const common = { name, hasCheck, notes: this.#notes() };
+    const common = { name, hasCheck, ...(this.#script.arrivals && { hasArrivals: true }), notes: this.#notes() };
     const unpassed = (reason: string | ScriptFailure, isUntested: boolean): LoadAudit => {
       const failure = typeof reason === "string" ? { message: reason, cause: reason } : reason;
       const [{ message }, problems] = [failure, [failureSentence(failure)]];

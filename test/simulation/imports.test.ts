@@ -13,6 +13,12 @@ function lines(from: number, to: number): Uint8Array {
   );
 }
 
+const limits = {
+  capacity: "enforce",
+  partitionUnits: { readUnits: 3000, writeUnits: 1000 },
+  heatWindowMs: 60_000,
+} as const;
+
 test("routers and a node die during an import, and the table is whole", async () => {
   const cluster = new TransferCluster("import-with-deaths");
   const { world, files } = cluster;
@@ -85,7 +91,7 @@ test("an import with wrong items outlasts a time in which no partition has a maj
   const { world, files } = cluster;
   await files.put(
     "mixed.json",
-    Buffer.concat(Array.from({ length: 1000 }, (_, part) => [lines(part * 2, part * 2 + 2), utf8("{}\n")]).flat()),
+    Buffer.concat(Array.from({ length: 1000 }, (_, part) => [lines(part * 10, part * 10 + 10), utf8("{}\n")]).flat()),
   );
   const begun = await cluster.within(cluster.import("mixed", "orders"));
   await cluster.within(world.sleep(20));
@@ -95,6 +101,41 @@ test("an import with wrong items outlasts a time in which no partition has a maj
   for (const node of nodes) world.startNode(node);
   const over = await cluster.within(cluster.imported(begun));
   assert.ok(over.EndTime - over.StartTime > 30, "the import was over before the nodes died");
-  assert.deepEqual([over.ImportStatus, over.ImportedItemCount, over.ErrorCount], ["FAILED", 2000, 1000]);
+  assert.deepEqual([over.ImportStatus, over.ImportedItemCount, over.ErrorCount], ["FAILED", 10_000, 1000]);
+  assert.equal((await cluster.within(cluster.items("orders"))).length, 10_000);
+});
+
+test("an import ends only when its index has every item, although the index lags and partitions split", async () => {
+  const cluster = new TransferCluster("import-with-late-index", {
+    partitionsPerTable: 1,
+    acceptsFaults: true,
+    capacity: { ...limits, capacity: "count", partitionBytesMax: 15_000 },
+  });
+  const { world, files } = cluster;
+  await files.put("orders.json", lines(0, 2000));
+  await cluster.within(world.sleep(2000));
+  const fault = { kind: "index-lag", ms: 1500 } as const;
+  for (const node of world.nodes.keys()) world.setFaults(node, [{ id: "lag", fault, restMs: null }]);
+  const over = await cluster.within(cluster.import("orders", "orders").then((begun) => cluster.imported(begun)));
+  const query = { TableName: "orders", IndexName: "byShop", Select: "COUNT" };
+  let indexed = 0;
+  let start: object | undefined;
+  do {
+    const page: { Count: number; LastEvaluatedKey?: object } = await cluster.within(
+      cluster.call("Scan", { ...query, ExclusiveStartKey: start }),
+    );
+    indexed += page.Count;
+    start = page.LastEvaluatedKey;
+  } while (start !== undefined);
+  assert.deepEqual([over.ImportStatus, over.ImportedItemCount, indexed], ["COMPLETED", 2000, 2000]);
   assert.equal((await cluster.within(cluster.items("orders"))).length, 2000);
+});
+
+test("an import consumes no write capacity", async () => {
+  const cluster = new TransferCluster("import-with-limits", { partitionsPerTable: 1, capacity: limits });
+  await cluster.files.put("orders.json", lines(0, 12_000));
+  const over = await cluster.within(cluster.import("orders", "orders").then((begun) => cluster.imported(begun)));
+  assert.equal(over.ImportedItemCount, 12_000);
+  // A partition serves 1,000 write units a second.
+  assert.ok(over.EndTime - over.StartTime < 4, `it took ${over.EndTime - over.StartTime} s`);
 });

@@ -76,9 +76,6 @@ export const unchangedItemsLastMs = 7 * itemsLastMs;
 export const damagedRestoreAttemptsMax = 3;
 /** The pause before the archive is retried after a failure. */
 export const archiveRetryPauseMs = 5000;
-/** Items of a restored table in one log entry. */
-export const restoredItemsPerEntry = 100;
-export const restoredBytesPerEntry = 256 << 10;
 
 /** The changes or items of a global table, and the bytes of them, that are read for another region at a time. */
 export const replicationPageItemsMax = 500;

@@ -17,6 +17,7 @@ import { OutboxAges } from "./global/outbox-ages.ts";
 import type { PendingChild } from "./splits/split.ts";
 import { emptyStatistics, type PartitionStatistics } from "./statistics.ts";
 import { noStreams, type StreamState } from "./streams/stream-state.ts";
+import type { EntryEffect } from "./entry-codec.ts";
 import { ReadWatches } from "./transactions/read-watches.ts";
 import { LockTable } from "./transactions/transaction-locks.ts";
 import type { VectorRows } from "./vectors/vector-rows.ts";
@@ -73,6 +74,9 @@ export class ReplicaState {
   leader = 0;
   /** Term in which this replica leads and may evaluate writes; 0 while it may not. */
   readyTerm = 0;
+
+  /** On a leader that tracks expiry times, it receives the effects of each proposal once they are visible or lost. */
+  onWritten: ((effects: readonly EntryEffect[]) => void) | undefined = undefined;
 
   /** The in-memory vectors, only in a vector index that has been searched. */
   vectors: VectorRows | undefined = undefined;

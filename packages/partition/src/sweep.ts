@@ -1,19 +1,25 @@
 // Scans all items of a partition, on its leader, and turns some into write tasks: to backfill a new index, or to delete
 // expired items. It reads a chunk, waits until its tasks are done, and continues after it, so that it holds no snapshot
-// open and has at most a few hundred tasks in flight. A task reads its item again. The sweep pauses while the queue of
-// changes for global indexes is long, so that it does not cause clients' writes to be throttled.
+// open and has at most a few hundred tasks in flight. A task reads its item again, and many tasks share a log entry. The
+// sweep pauses while the queue of changes for global indexes is long, so that clients' writes are not throttled.
 import type { Outcome } from "@azimuth/operations/operation.ts";
+import { bulkBatches } from "@azimuth/operations/transfers/bulk-batches.ts";
 import type { KeyValue } from "@azimuth/storage/engine.ts";
 import { partitionRange } from "@azimuth/storage/keys/item-key.ts";
 import type { PartitionDeps } from "./deps.ts";
 import { queuedChangesForSweepMax, queueRetryPauseMs, sweepChunkBytes, sweepItemsMax } from "./limits.ts";
 import type { ReplicaState } from "./replica-state.ts";
+import { mergeTasks, partsOf } from "./writes/bulk-writes.ts";
 import type { WritePath } from "./writes/write-path.ts";
 import type { WriteTask } from "./writes/write-task.ts";
 
 export interface Sweep {
   /** The keys to scan instead of the items. */
   readonly range?: { readonly start: Uint8Array; readonly end: Uint8Array };
+  /** Whether the tasks change items. They then share no entry while the table's changes are recorded. */
+  readonly changesItems?: boolean;
+  /** Receives each chunk once, before its tasks are made. */
+  read?(chunk: readonly KeyValue[]): void;
   /** Returns the task for an item as it was read, or undefined to skip it. Keys are full engine keys. */
   taskOf(key: Uint8Array, value: Uint8Array): WriteTask | undefined;
   /** Receives the outcome of each task that succeeded. */
@@ -46,12 +52,26 @@ export function sweepItems(deps: PartitionDeps, state: ReplicaState, writes: Wri
       if (isOver()) return sweep.done(false);
       if (chunk.length === 0) return sweep.done(true);
       pairBytes = chunk.reduce((sum, { key, value }) => sum + key.length + value.length, 0) / chunk.length;
+      sweep.read?.(chunk);
       run(chunk);
     });
   };
 
+  const tasksOf = (chunk: readonly KeyValue[]): readonly WriteTask[] => {
+    const found = chunk.flatMap(({ key, value }) => {
+      const task = sweep.taskOf(key, value);
+      return task === undefined ? [] : [{ task, bytes: value.length }];
+    });
+    const changesSeveralItems = sweep.changesItems === true;
+    if (changesSeveralItems && writes.recordsChanges) return found.map(({ task }) => task);
+    return Array.from(
+      bulkBatches(found, ({ bytes }) => bytes),
+      (batch) => ({ ...mergeTasks(batch.map(({ task }) => task)), changesSeveralItems }),
+    );
+  };
+
   const run = (chunk: readonly KeyValue[]): void => {
-    const tasks = chunk.map(({ key, value }) => sweep.taskOf(key, value)).filter((task) => task !== undefined);
+    const tasks = tasksOf(chunk);
     const last = (chunk.at(-1) as KeyValue).key;
     const nextStart = Buffer.concat([last, Buffer.of(0)]);
     let waiting = tasks.length;
@@ -66,7 +86,7 @@ export function sweepItems(deps: PartitionDeps, state: ReplicaState, writes: Wri
       writes.submitTask(task, (reply) => {
         waiting--;
         if (reply.status !== "ok") failed = true;
-        else sweep.succeeded?.(reply.outcome);
+        else for (const outcome of partsOf(reply.outcome)) sweep.succeeded?.(outcome);
         settle();
       });
     }

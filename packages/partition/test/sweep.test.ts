@@ -21,11 +21,13 @@ function benchWith(...ids: readonly string[]): PartitionBench {
 test("a sweep ends once, when all tasks are done, retries what failed, and leaves nothing open in the engine", () => {
   const bench = benchWith("a", "b", "c");
   const waiting: ((reply: PartitionReply) => void)[] = [];
-  const writes = { submitTask: (_task: WriteTask, done: (reply: PartitionReply) => void) => void waiting.push(done) };
+  const submitTask = (_task: WriteTask, done: (reply: PartitionReply) => void) => void waiting.push(done);
+  const writes = { submitTask, recordsChanges: true };
   const descriptor = { ...bench.partition.descriptor, firstToken, lastToken };
   const state = { descriptor, readyTerm: 2, statistics: { queued: 0 } };
   const ends: boolean[] = [];
   sweepItems(bench.deps, state as unknown as ReplicaState, writes as unknown as WritePath, {
+    changesItems: true,
     taskOf: (key) => ownTask(descriptor, [key], () => assert.fail("nothing is decided here")),
     done: (complete) => void ends.push(complete),
   });

@@ -22,6 +22,7 @@ import {
 } from "@azimuth/operations/replication/partition-commands.ts";
 import { isSearch } from "@azimuth/operations/vectors/vector-search.ts";
 import { isNames } from "@azimuth/operator/agent-commands.ts";
+import { isImportWrite } from "@azimuth/operations/transfers/import-write.ts";
 import type { IndexWriteCommand } from "@azimuth/partition/indexes/index-writes.ts";
 import { isTransactionRead } from "@azimuth/partition/transactions/transaction-reads.ts";
 import { isTransactionCommand } from "@azimuth/partition/transactions/transaction-writes.ts";
@@ -46,6 +47,12 @@ export function writeCommandIn({ body, requestToken }: RequestMessage): WriteCom
   } else if (command.kind === "write" && isFindRecord(command)) {
     expectShape(command, { requestToken: "bytes" });
     if (command.requestToken.length !== requestTokenBytes) throw new MalformedBody("a token of another length");
+  } else if (command.kind === "write" && isImportWrite(command)) {
+    expectShape(command, { following: "list" });
+    for (const imported of [command, ...command.following]) {
+      expectShape(imported, { position: "object", item: "bytes" });
+      expectShape(imported.position, { token: "string", key: "bytes" });
+    }
   } else expectKnown(command, "write");
   return command;
 }

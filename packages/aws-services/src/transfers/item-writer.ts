@@ -1,30 +1,37 @@
-// Writes the items of an import to its table concurrently. Writes to the same key are serialised, so the last item with
-// a key wins, as if all were written in sequence.
+// Writes the items of an import to its table, many with each log entry. It collects one group of items while it writes
+// the previous one, so the last item with a key wins, as if all were written in sequence.
 import { newIdentity } from "@azimuth/cluster/client/request-identity.ts";
-import { bytesName } from "@azimuth/foundation/bytes.ts";
+import { bytesName, compareBytes } from "@azimuth/foundation/bytes.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { Dispatcher, DispatchResult } from "@azimuth/cluster/delivery/dispatch.ts";
+import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
-import type { ParseContext, WriteCommand } from "@azimuth/operations/operation.ts";
-import { putItemOnRouter } from "@azimuth/operations/items/put-item.ts";
-import type { WritePlan } from "@azimuth/operations/plan.ts";
+import type { ParseContext } from "@azimuth/operations/operation.ts";
+import { planPutItem, type PutItemCommand } from "@azimuth/operations/items/put-item.ts";
+import { bulkBatches } from "@azimuth/operations/transfers/bulk-batches.ts";
+import type { ImportWrite, ImportWriteOutcome } from "@azimuth/operations/transfers/import-write.ts";
 import { failureOf, pause, promised } from "@azimuth/cluster/client/outcomes.ts";
 
 export interface ItemWriterDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly dispatcher: Dispatcher;
+  readonly follower: Pick<MapFollower, "partitionFor">;
   readonly parseContext: Omit<ParseContext, "findTable">;
   /** Resolves when writing may continue, and rejects if it must stop. */
   check(): Promise<void>;
+  /** Reports that the table and its indexes have this many more of the items. */
+  written(items: number): void;
 }
 
-const writesAtOnceMax = 100;
+/** The size at which a group is written. */
+const groupItemsMax = 500;
+const groupBytes = 2 << 20;
 const deadlineMs = 5000;
 const pauseMs = 500;
-/** How long a write is retried while its partition is unavailable. */
+/** How long a write is retried while its partition or an index is unavailable. */
 const retryForMs = 600_000;
 /** A placeholder name that passes validation. The lookup returns the table for any name. */
 const anyName = "table";
@@ -32,44 +39,74 @@ const anyName = "table";
 export class ItemWriter {
   readonly #deps: ItemWriterDeps;
   readonly #context: ParseContext;
-  readonly #inFlight = new Map<string, Promise<void>>();
+  /** `items` includes those that a later one has replaced. */
+  #group = { putByKey: new Map<string, PutItemCommand>(), items: 0, bytes: 0 };
+  /** The write of the previous group. It never rejects. */
+  #writing: Promise<void> = Promise.resolve();
   #failure: unknown;
 
   constructor(deps: ItemWriterDeps, table: TableDefinition) {
     this.#deps = deps;
     // The table is still CREATING for clients.
-    this.#context = { ...deps.parseContext, findTable: () => ({ ...table, status: "ACTIVE" }) };
+    const active = { ...table, status: "ACTIVE" } as const;
+    this.#context = { ...deps.parseContext, findTable: () => active };
   }
 
-  /** Starts a write as soon as the concurrency limit allows. Throws a DynamoDbException if the item is invalid. */
+  /** Resolves when the writer can take another item. Throws a DynamoDbException if the item is invalid. */
   async put(item: JsonObject): Promise<void> {
-    const { command } = putItemOnRouter.parse({ TableName: anyName, Item: item }, this.#context) as WritePlan;
-    const key = bytesName(command.position.key);
-    while (this.#inFlight.has(key)) await this.#inFlight.get(key);
-    while (this.#inFlight.size >= writesAtOnceMax) await Promise.race(this.#inFlight.values());
-    this.#throwFailure();
-    const written = this.#write(command)
-      .catch((error: unknown) => void (this.#failure ??= error))
-      .finally(() => void this.#inFlight.delete(key));
-    this.#inFlight.set(key, written);
+    const command = planPutItem({ TableName: anyName, Item: item }, this.#context).command as PutItemCommand;
+    const group = this.#group;
+    group.putByKey.set(bytesName(command.position.key), command);
+    group.items++;
+    group.bytes += command.item.length;
+    if (group.items >= groupItemsMax || group.bytes >= groupBytes) await this.#beginGroup();
   }
 
   /** Resolves when all items are written, or rejects with the first failure. */
   async end(): Promise<void> {
-    await Promise.all(this.#inFlight.values());
-    this.#throwFailure();
-  }
-
-  /** Resolves when no write is in flight, whether or not they succeeded. */
-  async settle(): Promise<void> {
-    await Promise.all(this.#inFlight.values());
-  }
-
-  #throwFailure(): void {
+    await this.#beginGroup();
+    await this.#writing;
     if (this.#failure !== undefined) throw this.#failure;
   }
 
-  async #write(command: WriteCommand): Promise<void> {
+  /** Resolves when no write is in flight, whether or not they succeeded. */
+  settle(): Promise<void> {
+    return this.#writing;
+  }
+
+  async #beginGroup(): Promise<void> {
+    await this.#writing;
+    if (this.#failure !== undefined) throw this.#failure;
+    const { putByKey, items } = this.#group;
+    this.#group = { putByKey: new Map(), items: 0, bytes: 0 };
+    const puts = [...putByKey.values()].sort((one, other) => compareBytes(one.position.key, other.position.key));
+    const { follower } = this.#deps;
+    const byPartition = Map.groupBy(
+      puts,
+      ({ tableId, position }) => follower.partitionFor(tableId, position.token, position.key)?.partition,
+    );
+    const writes = Array.from(byPartition.values(), (own) =>
+      this.#writeInOrder(own).catch((error: unknown) => void (this.#failure ??= error)),
+    );
+    this.#writing = Promise.all(writes).then(() => {
+      if (this.#failure === undefined) this.#deps.written(items - puts.length);
+    });
+  }
+
+  /** Sends one write at a time, because a leader that decides many items in one turn delays its heartbeats. */
+  async #writeInOrder(puts: readonly PutItemCommand[]): Promise<void> {
+    for (const batch of bulkBatches(puts, ({ item }) => item.length)) {
+      // A partition that has split stores only its own part, and a node of version 0.8 only the first item.
+      for (let from = 0; from < batch.length;) {
+        const following = batch.slice(from + 1).map(({ position, item }) => ({ position, item }));
+        const { stored = 1 } = await this.#write({ ...(batch[from] as PutItemCommand), following });
+        this.#deps.written(stored);
+        from += stored;
+      }
+    }
+  }
+
+  async #write(command: ImportWrite): Promise<ImportWriteOutcome> {
     const { clock, random, dispatcher } = this.#deps;
     const waitUntil = clock.now() + retryForMs;
     for (;;) {
@@ -86,10 +123,10 @@ export class ItemWriter {
           done,
         ),
       );
-      // An unconditional put is rejected only by throttling.
-      if (result.kind === "ok" && result.outcome.refused === undefined) return;
+      const outcome: ImportWriteOutcome | undefined = result.kind === "ok" ? result.outcome : undefined;
+      if (outcome !== undefined && outcome.refused === undefined && outcome.stored !== 0) return outcome;
       if (result.kind === "gone" || clock.now() > waitUntil) {
-        throw failureOf(result.kind === "ok" ? { kind: "unavailable", reason: "the table is throttled" } : result);
+        throw failureOf(result.kind === "ok" ? { kind: "unavailable", reason: "an index does not keep up" } : result);
       }
       await pause(clock, pauseMs);
     }

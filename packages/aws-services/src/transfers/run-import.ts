@@ -25,7 +25,7 @@ import type { JobStore } from "./job-store.ts";
 import type { NewTables } from "./new-tables.ts";
 import { openBucket, TransferEnd, transferFailure } from "./transfer-failure.ts";
 
-export interface ImportDeps extends Omit<ItemWriterDeps, "check"> {
+export interface ImportDeps extends Omit<ItemWriterDeps, "check" | "written"> {
   readonly log: Logger;
   readonly buckets: Buckets;
   readonly store: JobStore;
@@ -129,7 +129,10 @@ class ImportRun {
     key: string,
     plan: CsvPlan | undefined,
   ): Promise<void> {
-    const writer = new ItemWriter({ ...this.#deps, check: () => this.#held.check() }, table);
+    const writer = new ItemWriter(
+      { ...this.#deps, check: () => this.#held.check(), written: (importedItems) => this.#count({ importedItems }) },
+      table,
+    );
     const resumed = this.state.at?.key === key ? this.state.at : undefined;
     const bytesBefore = resumed?.bytesBefore ?? this.state.processedBytes;
     const checkpoint = async (items: number): Promise<void> => {
@@ -163,7 +166,6 @@ class ImportRun {
     if ("problem" in row) return this.#logError({ ...place, place: row.place }, row.forFile ?? row.problem);
     try {
       await writer.put(itemToJson(row.item));
-      this.#count({ importedItems: 1 });
     } catch (error) {
       if (!(error instanceof DynamoDbException) || isTransient(error)) throw error;
       if (error.type !== "ValidationException") throw error;

@@ -4,24 +4,17 @@
 import { openTableAt } from "@azimuth/archive/table-at.ts";
 import type { ArchivedItem } from "@azimuth/archive/archive-format.ts";
 import { ArchiveDamage } from "@azimuth/archive/object-store.ts";
-import { bytesName, concatBytes } from "@azimuth/foundation/bytes.ts";
 import { Backoff } from "@azimuth/foundation/errors/backoff.ts";
 import { restoreStalledMsMax } from "@azimuth/model/backup.ts";
 import type { TableDefinition, TableRestore } from "@azimuth/model/table.ts";
-import { tablePrefix } from "@azimuth/storage/keys/item-key.ts";
+import { bulkBatches } from "@azimuth/operations/transfers/bulk-batches.ts";
 import type { ArchiveDeps, PartitionDeps } from "../deps.ts";
 import type { IndexQueue } from "../indexes/index-queue.ts";
-import {
-  damagedRestoreAttemptsMax,
-  queuedChangesForSweepMax,
-  queueRetryPauseMs,
-  restoredBytesPerEntry,
-  restoredItemsPerEntry,
-} from "../limits.ts";
+import { damagedRestoreAttemptsMax, queuedChangesForSweepMax, queueRetryPauseMs } from "../limits.ts";
 import type { ReplicaState } from "../replica-state.ts";
-import { collectionKeyOf, followDecision } from "../writes/item-changes.ts";
+import { bulkPut, mergeTasks } from "../writes/bulk-writes.ts";
 import type { WritePath } from "../writes/write-path.ts";
-import { nothingToDo, ownTask, type Lookup, type TaskDecision, type WriteTask } from "../writes/write-task.ts";
+import { nothingToDo, ownTask, type WriteTask } from "../writes/write-task.ts";
 import { pauseAfterFailure } from "./archive-failure.ts";
 
 export class Restorer {
@@ -91,7 +84,7 @@ export class Restorer {
     const after = restored instanceof Uint8Array ? restored : undefined;
     const table = await openTableAt(store, source, time, { undatedAfter });
     for await (const page of table.items({ first: descriptor.firstToken, last: descriptor.lastToken }, after)) {
-      for (const items of batchesOf(page)) {
+      for (const items of bulkBatches(page, ({ value }) => value.length)) {
         while (!isOver() && this.#state.statistics.queued >= queuedChangesForSweepMax) await this.#pause();
         while (!isOver() && !(await this.#submit(this.#put(items)))) await this.#pause();
         if (isOver()) return;
@@ -111,26 +104,9 @@ export class Restorer {
   #put(items: readonly ArchivedItem[]): WriteTask {
     const { descriptor } = this.#state;
     const known = this.#deps.findTable(descriptor.tableId) as TableDefinition;
-    const found = items.map(({ key, value: after }) => ({
-      key: concatBytes(tablePrefix(descriptor.tableId), key),
-      collection: collectionKeyOf(known, key),
-      after,
-    }));
-    const keys = found.flatMap(({ key, collection }) => (collection === undefined ? [key] : [key, collection]));
-    const upTo = (items.at(-1) as ArchivedItem).key;
-    return ownTask(descriptor, keys, (lookup, table) => {
-      const latest = new Map<string, Uint8Array | undefined>();
-      const lookupLatest: Lookup = (key) => (latest.has(bytesName(key)) ? latest.get(bytesName(key)) : lookup(key));
-      const decisions = found.map(({ key, collection, after }) => {
-        const item = { key, collection, before: lookupLatest(key) };
-        const decision = followDecision(table, item, { after, outcome: {} }, lookupLatest, "prechecked");
-        for (const effect of decision.effects) {
-          latest.set(bytesName(effect.key), effect.kind === "put" ? effect.value : undefined);
-        }
-        return decision;
-      });
-      return { ...mergeDecisions(decisions), archiveWork: { kind: "restored", upTo } };
-    });
+    const puts = mergeTasks(items.map(({ key, value }) => bulkPut(descriptor, known, key, value)));
+    const archiveWork = { kind: "restored", upTo: (items.at(-1) as ArchivedItem).key } as const;
+    return { ...puts, decide: (lookup, table) => ({ ...puts.decide(lookup, table), archiveWork }) };
   }
 
   #submit(task: WriteTask): Promise<boolean> {
@@ -140,34 +116,4 @@ export class Restorer {
   #pause(): Promise<void> {
     return new Promise((resolve) => void this.#deps.clock.after(queueRetryPauseMs, resolve));
   }
-}
-
-function* batchesOf(page: readonly ArchivedItem[]): Generator<readonly ArchivedItem[]> {
-  let items: ArchivedItem[] = [];
-  let bytes = 0;
-  for (const item of page) {
-    items.push(item);
-    bytes += item.value.length;
-    if (items.length < restoredItemsPerEntry && bytes < restoredBytesPerEntry) continue;
-    yield items;
-    [items, bytes] = [[], 0];
-  }
-  if (items.length > 0) yield items;
-}
-
-/** Merges decisions into one, in order. */
-function mergeDecisions(decisions: readonly TaskDecision[]): TaskDecision {
-  const sum = (field: "itemCountDelta" | "itemBytesDelta"): number =>
-    decisions.reduce((total, decision) => total + decision[field], 0);
-  const [first] = decisions;
-  const { indexWork } = first as TaskDecision;
-  return {
-    effects: decisions.flatMap(({ effects }) => effects),
-    unseen: decisions.flatMap(({ unseen }) => unseen),
-    itemCountDelta: sum("itemCountDelta"),
-    itemBytesDelta: sum("itemBytesDelta"),
-    indexWork: indexWork && { ...indexWork, changes: decisions.flatMap((each) => each.indexWork?.changes ?? []) },
-    localDeltas: decisions.flatMap(({ localDeltas = [] }) => localDeltas),
-    outcome: {},
-  };
 }

@@ -1,6 +1,6 @@
 // Waits until the global indexes have applied a partition's writes so far. A router requests this before it reads an
-// index for a client that must see its own writes (`--reads latest`). The wait lasts at most a second, and is skipped
-// while deliveries to an index are failing.
+// index for a client that must see its own writes (`--reads latest`), and each write of an import ends with it. The
+// wait lasts at most a second, and is skipped while deliveries to an index are failing.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { settleWithinMs } from "@azimuth/rpc/request-timeouts.ts";
 import type { PartitionReply } from "../requests.ts";
@@ -22,8 +22,8 @@ export function settleIndexes(
   const deadline = clock.now() + settleWithinMs;
   const poll = (): void => {
     if (state.readyTerm === 0) return done({ status: "not-leader", leader: state.leaderNode });
-    const isDone = queue.isThrough(written) || queue.isFailing || clock.now() >= deadline;
-    if (isDone) done({ status: "ok", outcome: {} });
+    const isSettled = queue.isThrough(written);
+    if (isSettled || queue.isFailing || clock.now() >= deadline) done({ status: "ok", outcome: { isSettled } });
     else clock.after(pollPeriodMs, poll);
   };
   poll();

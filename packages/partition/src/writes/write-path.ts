@@ -21,6 +21,7 @@ import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { Outcome, WriteCommand } from "@azimuth/operations/operation.ts";
 import { isApplyItem } from "@azimuth/operations/replication/item-commands.ts";
 import { isUpdateReplication } from "@azimuth/operations/replication/partition-commands.ts";
+import { isImportWrite } from "@azimuth/operations/transfers/import-write.ts";
 import { holds } from "@azimuth/placement/boundary.ts";
 import { nodeOfReplica, type ProposalResult } from "@azimuth/replication/host-api.ts";
 import { decodeBody, encodeBody } from "@azimuth/rpc/body-codec.ts";
@@ -37,6 +38,7 @@ import { arrivingWrite, bypassesJournal, hasJournalReply, replicationUpdate } fr
 import { withNewVersion } from "../global/item-versions.ts";
 import { clockPollMs, queuedChangesMax, queuedChangesOfRetriesMax, writesInFlightMax } from "../limits.ts";
 import { askAncestors, findRecord, isFindRecord } from "./ancestor-records.ts";
+import { importWrite } from "./import-write.ts";
 import { Overlay } from "./overlay.ts";
 import { ProposalWindow } from "./proposal-window.ts";
 import type { ReplicaState } from "../replica-state.ts";
@@ -61,6 +63,8 @@ export interface WritePath {
   seal(quiet: () => void): void;
   unseal(): void;
   readonly isSealed: boolean;
+  /** Whether a stream, an archive or another region needs each change of an item in an entry of its own. */
+  readonly recordsChanges: boolean;
   leadershipLost(): void;
   leaderReady(): void;
   /** Notes that the state was loaded from disk or a snapshot. */
@@ -143,6 +147,7 @@ class LeaderWritePath implements WritePath {
     const { locks, recordGenerations } = this.#state;
     const { command } = request;
     if (isApplyItem(command)) return arrivingWrite(this.#state, { ...request, command }, table);
+    if (isImportWrite(command)) return importWrite(this.#state.descriptor, { ...request, command }, table);
     if (!isTransactionCommand(command)) return clientWrite(this.#deps, request, table, locks);
     locks.noteUse();
     // The next generation may start before this command is decided.
@@ -218,6 +223,11 @@ class LeaderWritePath implements WritePath {
 
   get isSealed(): boolean {
     return this.#quiet !== undefined;
+  }
+
+  get recordsChanges(): boolean {
+    const { streams, archive, global } = this.#state;
+    return (this.#opening ?? openShard(streams)) !== undefined || archive.isOpen || global.consistency !== null;
   }
 
   seal(quiet: () => void): void {
@@ -323,6 +333,9 @@ class LeaderWritePath implements WritePath {
     if (task.epoch !== descriptor.epoch || table === undefined) return pending.done({ status: "wrong-epoch" });
     if ((table.indexVersion ?? 0) < statistics.indexVersion) {
       return pending.done({ status: "unavailable", reason: "this node's map does not know the table's indexes yet" });
+    }
+    if (task.changesSeveralItems === true && this.recordsChanges) {
+      return pending.done({ status: "unavailable", reason: "the table's changes are recorded one by one" });
     }
     if (this.#needsRecordLookup(pending)) {
       probe("a first attempt was decided after its retry");
@@ -449,6 +462,7 @@ class LeaderWritePath implements WritePath {
       data,
       (result) => {
         this.#undecided--;
+        this.#state.onWritten?.(effects);
         if (this.#opening === works.streamWork) this.#opening = undefined;
         if (globalWork !== undefined && this.#exclusive === globalWork) this.#endExclusive();
         if (index !== 0) this.#settle(index, result);

@@ -1,0 +1,42 @@
+// Tests the writes by which an import stores many items with one log entry.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { compareBytes } from "@azimuth/foundation/bytes.ts";
+import { planPutItem, type PutItemCommand } from "@azimuth/operations/items/put-item.ts";
+import { Answer, PartitionBench, table } from "./partition-bench.ts";
+
+const filling = { ...table, status: "CREATING", filling: "job" } as const;
+const context = { findTable: () => table, region: "us-east-1", accountId: "000000000000" };
+const puts = Array.from(
+  { length: 10 },
+  (_, id) => planPutItem({ TableName: "users", Item: { id: { S: `${id}` } } }, context).command as PutItemCommand,
+).sort((one, other) => compareBytes(one.position.key, other.position.key));
+
+function write(bench: PartitionBench, attempt = 0) {
+  const answer = new Answer();
+  const command = { ...puts[0]!, following: puts.slice(1) };
+  bench.partition.write({ command, epoch: 1, requestToken: new Uint8Array(16), attempt }, (reply) =>
+    answer.fill(reply),
+  );
+  bench.settle();
+  const entries = bench.proposals.length;
+  bench.apply();
+  const outcome = answer.reply?.status === "ok" ? answer.reply.outcome : answer.status();
+  return { outcome, entries, items: bench.partition.statistics.items };
+}
+
+test("ten items take one entry, and their retry none", () => {
+  const bench = new PartitionBench({ table: filling });
+  assert.deepEqual(write(bench), { outcome: { stored: 10 }, entries: 1, items: 10 });
+  assert.deepEqual(write(bench, 1), { outcome: { stored: 10 }, entries: 0, items: 10 });
+});
+
+test("a partition stores only the items of its range", () => {
+  const bench = new PartitionBench({ table: filling });
+  Object.assign(bench.partition.descriptor, { lastToken: puts[3]!.position.token });
+  assert.deepEqual(write(bench), { outcome: { stored: 4 }, entries: 1, items: 4 });
+});
+
+test("a write that arrives after the import's end stores nothing", () => {
+  assert.deepEqual(write(new PartitionBench()), { outcome: { stored: 0 }, entries: 0, items: 0 });
+});

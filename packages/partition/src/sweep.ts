@@ -1,7 +1,7 @@
 // Scans all items of a partition, on its leader, and turns some into write tasks: to backfill a new index, or to delete
 // expired items. It reads a chunk, waits until its tasks are done, and continues after it, so that it holds no snapshot
-// open and has at most a few hundred tasks in flight. A task reads its item again, and many tasks share a log entry. The
-// sweep pauses while the queue of changes for global indexes is long, so that clients' writes are not throttled.
+// open and has at most a few hundred tasks in flight. A task reads its item again, and many tasks share a log entry.
+// The sweep pauses while the queue of changes for global indexes is long, so that clients' writes are not throttled.
 import type { Outcome } from "@azimuth/operations/operation.ts";
 import { bulkBatches } from "@azimuth/operations/transfers/bulk-batches.ts";
 import type { KeyValue } from "@azimuth/storage/engine.ts";

@@ -1,25 +1,40 @@
-// Deletes expired items, on the partition's leader. The storage node runs a sweep once per interval. Each deletion is
-// an ordinary write, evaluated against the current state of the item, so that an item whose TTL was extended meanwhile
-// stays. The replicas of a global table take turns (global/expiry-turns.ts).
+// Deletes expired items, on the partition's leader. The storage node runs a sweep once per interval. A leader's first
+// sweep reads every item, and later ones only the segments in which something is due (expiry-segments.ts). Each
+// deletion is evaluated against the current state of the item, so that an item whose TTL was extended meanwhile stays.
+// The replicas of a global table take turns (global/expiry-turns.ts).
 //
 // An item has expired when the table's TTL attribute is a number of seconds since 1970 that is past, but not by more
 // than five years (then it is treated as malformed, as DynamoDB does).
 import { probe } from "@azimuth/foundation/probe.ts";
 import { decodeItem } from "@azimuth/model/item-codec.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
+import type { KeyValue } from "@azimuth/storage/engine.ts";
 import { lockKey } from "@azimuth/storage/keys/lock-key.ts";
 import { versionKey } from "@azimuth/storage/keys/version-key.ts";
 import type { PartitionDeps } from "./deps.ts";
+import { ExpirySegments } from "./expiry-segments.ts";
 import { ExpiryTurns } from "./global/expiry-turns.ts";
 import { storedVersion } from "./global/item-versions.ts";
+import { sweepChunkBytes, sweepItemsMax } from "./limits.ts";
 import type { ReplicaState } from "./replica-state.ts";
 import { sweepItems } from "./sweep.ts";
 import { collectionKeyOf, followDecision } from "./writes/item-changes.ts";
 import type { WritePath } from "./writes/write-path.ts";
 import { nothingToDo, ownTask, type WriteTask } from "./writes/write-task.ts";
-import { tablePrefixBytes } from "@azimuth/storage/keys/item-key.ts";
+import { isKeyOfTable, partitionRange, tablePrefixBytes } from "@azimuth/storage/keys/item-key.ts";
 
-const fiveYearsSeconds = 5 * 365 * 24 * 60 * 60;
+const fiveYearsMs = 5 * 365 * 24 * 60 * 60_000;
+const segmentsPerChunkMax = 8;
+
+/** What one leader has learnt about the expiry times in one range. */
+interface Knowledge {
+  /** The term, the epoch and the attribute for which it holds. */
+  readonly basis: string;
+  readonly attribute: string;
+  readonly segments: ExpirySegments;
+  /** If the clock is set back to before this time, an item that was too old to expire may be due. */
+  dueAgainBefore: number;
+}
 
 export class TimeToLive {
   readonly #deps: PartitionDeps;
@@ -27,6 +42,7 @@ export class TimeToLive {
   readonly #writes: WritePath;
   readonly #turns: ExpiryTurns;
   #sweeping = false;
+  #known: Knowledge | undefined;
 
   constructor(deps: PartitionDeps, state: ReplicaState, writes: WritePath) {
     this.#deps = deps;
@@ -35,26 +51,80 @@ export class TimeToLive {
     this.#turns = new ExpiryTurns(deps.clock);
   }
 
-  /** Sweeps the items once. Does nothing on followers, for tables without TTL, and while a sweep is running. */
+  /** Sweeps the items that may be due. Does nothing on followers, without TTL, and while a sweep is running. */
   sweep(): void {
     const { descriptor, readyTerm } = this.#state;
     const table = this.#deps.findTable(descriptor.tableId);
     if (table !== undefined) this.#turns.advance(table);
-    if (readyTerm === 0 || this.#sweeping) return;
-    if (table?.timeToLive === undefined || table.timeToLive === null || table.tableId !== descriptor.tableId) return;
+    if (this.#sweeping) return;
+    if (readyTerm === 0 || typeof table?.timeToLive !== "string" || table.tableId !== descriptor.tableId) {
+      this.#known = undefined;
+      this.#state.onWritten = undefined;
+      return;
+    }
     this.#sweeping = true;
+    this.#sweepFrom(table, this.#currentKnowledge(table.timeToLive), new Uint8Array(0));
+  }
+
+  /** Starts anew if the segments may be wrong, or if deletions have left too many of them. */
+  #currentKnowledge(attribute: string): Knowledge {
+    const { descriptor, readyTerm, statistics } = this.#state;
+    const { tableId, firstToken, lastToken, epoch } = descriptor;
+    const now = this.#deps.clock.wallNow();
+    const basis = `${readyTerm} ${epoch} ${attribute}`;
+    const chunks = 1 + statistics.items / sweepItemsMax + statistics.bytes / sweepChunkBytes;
+    const old = this.#known;
+    if (old?.basis === basis && now >= old.dueAgainBefore && old.segments.count <= segmentsPerChunkMax * chunks)
+      return old;
+    const segments = new ExpirySegments(partitionRange(tableId, firstToken, lastToken));
+    const known = { basis, attribute, segments, dueAgainBefore: -Infinity };
+    this.#state.onWritten = (effects) => {
+      for (const effect of effects) {
+        if (effect.kind !== "put" || !isKeyOfTable(effect.key, tableId)) continue;
+        segments.note(effect.key, this.#dueTime(known, effect.value));
+      }
+    };
+    return (this.#known = known);
+  }
+
+  #sweepFrom(table: TableDefinition, known: Knowledge, from: Uint8Array): void {
+    const { segments } = known;
+    const range = segments.takeDue(from, this.#deps.clock.wallNow());
+    if (range === undefined) return void (this.#sweeping = false);
+    // A chunk is noted only when its segment has been divided from the next, which would inherit its bound.
+    let previous = { key: range.start, earliest: Infinity };
+    let due = new Set<Uint8Array>();
     sweepItems(this.#deps, this.#state, this.#writes, {
-      taskOf: (key, value) => {
-        const isDue = hasExpired(table, value, this.#deps.clock.wallNow());
-        return isDue ? this.#deletion(table, key) : undefined;
+      range,
+      changesItems: true,
+      read: (chunk) => {
+        const { key } = chunk[0] as KeyValue;
+        if (previous.key !== range.start) segments.divide(key);
+        segments.note(previous.key, previous.earliest);
+        const times = chunk.map(({ value }) => this.#dueTime(known, value));
+        const now = this.#deps.clock.wallNow();
+        due = new Set(chunk.filter((_, at) => (times[at] as number) <= now).map((pair) => pair.key));
+        previous = { key, earliest: Math.min(...times) };
       },
+      taskOf: (key) => (due.has(key) ? this.#deletion(table, key) : undefined),
       succeeded: ({ isDeleted }) => {
         if (isDeleted === true) this.#deps.expired?.(table);
       },
-      done: () => {
+      done: (complete) => {
+        segments.note(previous.key, previous.earliest);
+        if (complete) return this.#sweepFrom(table, known, range.end);
+        this.#known = undefined;
         this.#sweeping = false;
       },
     });
+  }
+
+  /** Returns when an item is due, or Infinity if it will never be. */
+  #dueTime(known: Knowledge, item: Uint8Array): number {
+    const time = expiryTimeOf(known.attribute, item);
+    if (time >= this.#deps.clock.wallNow() - fiveYearsMs) return time;
+    known.dueAgainBefore = Math.max(known.dueAgainBefore, time + fiveYearsMs + 1);
+    return Infinity;
   }
 
   #deletion(table: TableDefinition, key: Uint8Array): WriteTask {
@@ -85,9 +155,12 @@ export class TimeToLive {
 
 export function hasExpired(table: TableDefinition, item: Uint8Array, nowMs: number): boolean {
   if (typeof table.timeToLive !== "string") return false;
-  const value = decodeItem(item).get(table.timeToLive);
-  if (value?.type !== "N") return false;
-  const seconds = Number(value.value);
-  const now = nowMs / 1000;
-  return seconds <= now && seconds >= now - fiveYearsSeconds;
+  const time = expiryTimeOf(table.timeToLive, item);
+  return time <= nowMs && time >= nowMs - fiveYearsMs;
+}
+
+/** Returns milliseconds since 1970, or Infinity if the attribute is not a number. */
+function expiryTimeOf(attribute: string, item: Uint8Array): number {
+  const value = decodeItem(item).get(attribute);
+  return value?.type === "N" ? 1000 * Number(value.value) : Infinity;
 }

@@ -361,6 +361,23 @@ test("an expired item leaves a record that says so", () => {
   assert.deepEqual(told(read(bench, shardsOf(bench)[0]!.id)), ["INSERT - 1", "REMOVE 1 - expired"]);
 });
 
+test("each of several expired items has a record, also if the stream opens during the sweep", () => {
+  const bench = new PartitionBench({ table: { ...plainTable, timeToLive: "expires" } });
+  for (const id of ["a", "b"]) {
+    write(bench, "PutItem", {
+      Item: { id: { S: id }, value: { S: "1" }, expires: { N: String(bench.wallNow / 1000 - 1) } },
+    });
+  }
+  bench.partition.sweepExpired();
+  bench.table = { ...benchWith().table!, timeToLive: "expires" };
+  bench.partition.followTable();
+  for (let round = 0; round < 5; round++) {
+    bench.elapse();
+    bench.apply();
+  }
+  assert.deepEqual(told(read(bench, shardsOf(bench)[0]!.id)), ["REMOVE 1 - expired", "REMOVE 1 - expired"]);
+});
+
 test("a deleted table loses its items and keeps its streams", () => {
   const bench = benchWith();
   put(bench, "a", "1");

@@ -1,5 +1,5 @@
-// Merges many tasks of a bulk job into one log entry: a restore, an import, a backfill or an expiry. Each part is decided
-// against the current item, as a client's write is, so a concurrent write is never lost.
+// Merges many tasks of a bulk job into one log entry: a restore, an import, a backfill or an expiry. Each part is
+// decided against the current item, as a client's write is, so a concurrent write is never lost.
 import { bytesName } from "@azimuth/foundation/bytes.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { Outcome } from "@azimuth/operations/operation.ts";

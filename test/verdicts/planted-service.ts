@@ -28,6 +28,8 @@ const keyCount = 30;
 /** A health check has no key, so the extent is a number of instances. */
 const instancesByExtent = { key: 1, partition: 2, all: 3 } as const;
 
+const methodByDamage: Partial<Record<RequestDamage, string>> = { "is not stored": "PUT", "hides an error": "GET" };
+
 type Response = Pick<HttpOutcome, "status" | "failure" | "body">;
 
 export class PlantedService {
@@ -94,9 +96,12 @@ export class PlantedService {
   }
 
   /** The second bug is always present. It makes slow requests fail too, and otherwise affects another key. */
-  #nextDamages(): readonly RequestDamage[] {
+  #nextDamages(method: string): readonly RequestDamage[] {
     const { damage, cell } = this.#planted;
-    const key = this.#count++ % keyCount;
+    // Damage of one route counts that route's requests, so that the random mix of routes cannot spare it.
+    const only = methodByDamage[damage];
+    if ((only ?? method) !== method) return [];
+    const key = (this.#count++ * (only === undefined ? 1 : 2)) % keyCount;
     if (cell === undefined) return [];
     const isInExtent = cell.extent === "all" || (cell.extent === "key" ? key === 0 : key % 3 === 0);
     const hasSecondBug = cell.company === "second bug" && key === (damage === "is slow" ? 0 : keyCount / 2 + 1);
@@ -107,7 +112,7 @@ export class PlantedService {
   }
 
   async #serve(instance: string, { method, path }: HttpMessage, timeoutMs: number): Promise<Response> {
-    const damages = this.#nextDamages();
+    const damages = this.#nextDamages(method);
     const has = (damage: RequestDamage): boolean => damages.includes(damage);
     const respond = (status: number, body: object): Response => ({ status, failure: null, body: JSON.stringify(body) });
     if (has("crashes")) this.#exitByInstance.get(instance)?.(1);

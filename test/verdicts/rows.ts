@@ -17,6 +17,8 @@ interface Common {
 export interface CallRow extends Common {
   readonly damage: CallDamage;
   readonly hasRegions?: true;
+  /** The time between calls, if the row needs more calls than the others. */
+  readonly intervalMs?: number;
   /** Whether the fault must last the minute over which an alarm is evaluated. */
   readonly isLong?: true;
 }
@@ -45,7 +47,8 @@ const needsSteadyState = byTime({ before: "not passed", always: "not passed" });
 export const callRows = {
   errors: { assertion: "errors: 1%", name: /calls fail/, damage: "fails", expected: failsIfSteady },
   latency: { assertion: "latency: p99.5 300ms", name: /p99.5/, damage: "is slow", expected: failsIfSteady },
-  outage: { assertion: "outage: 1s", name: /is unavailable/, damage: "fails", expected: failsIfSteady },
+  // The outage of a key shows only in three or more calls of one kind.
+  outage: { assertion: "outage: 1s", name: /is unavailable/, damage: "fails", intervalMs: 20, expected: failsIfSteady },
   recovery: {
     assertion: "recovery: 1s",
     name: /^calls recover/,

@@ -46,9 +46,9 @@ export function offerUsers(row: UserRow, way: Way): Offered {
 }
 
 export function runCalls<Verdict extends Shown>(row: CallRow, way: Way<Verdict>, cell?: Cell): Promise<Verdict> {
-  const { damage, isLong, hasRegions = false } = row;
+  const { damage, isLong, hasRegions = false, intervalMs = isLong ? 500 : 50 } = row;
   const cluster = new MockCluster({ hasRegions });
-  const start = () => startApplication(cluster, { damage, cell, intervalMs: isLong ? 500 : 50 });
+  const start = () => startApplication(cluster, { damage, cell, intervalMs });
   const runCommand = async () => ({ exitCode: Math.min(1, cluster.database.wrongItems.length), output: "" });
   const deps: DrillDeps = {
     ...cluster.deps,

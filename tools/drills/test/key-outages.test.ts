@@ -169,6 +169,7 @@ function judgeUsers(statusOf: (request: { route: string; key: number; isFaulty: 
     zones: [],
     periods: [],
     checkedInstances: [],
+    assertions: [],
     verified: null,
     absence: undefined,
   };

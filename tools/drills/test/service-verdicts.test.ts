@@ -67,6 +67,22 @@ test("a correct service passes the loss of a zone, whose instance fails users on
   }
 });
 
+test("requests that time out count for the users' latency, unless the drill limits failures", async () => {
+  const hangs = shop(
+    (serve, { now, sleep }) =>
+      (message) =>
+        sleep(now() > 8_000 && now() < 10_000 ? 5_000 : 0).then(() => serve(message)),
+  );
+  const step = "{ fault: responses, effect: late, ms: 10, for: 5s }";
+  const alone = await runVirtual(drill(step, "recovery: 2s\nassertions: [user latency: p99 1s]"), hangs);
+  assert.deepEqual(alone.failures, ["failed: users' p99 latency is at most 1 s"]);
+  const limited = await runVirtual(
+    drill(step, "recovery: 2s\nassertions: [user latency: p99 1s, user errors: 50%]"),
+    hangs,
+  );
+  assert.deepEqual(limited.failures, []);
+});
+
 test("a killed instance stays in rotation as long as a silent one, at any phase of its health checks", async () => {
   // It needs no database, so it serves its users until its process ends. In every other second its checks are slow.
   const cached: Model =

@@ -1,9 +1,9 @@
 // Checks the assertions about the users of a service. An assertion without evidence is untested, never passed.
-import { listText } from "@azimuth/foundation/text/words.ts";
+import { countText, listText } from "@azimuth/foundation/text/words.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
 import { failed, resultOf, untested } from "@azimuth/runs/measures/checked-assertion.ts";
 import { percentileOf } from "@azimuth/runs/measures/percentile.ts";
-import type { InstancePeriod, UserRequest } from "@azimuth/zonal-service/evidence.ts";
+import { isOwnError, type InstancePeriod, type UserRequest } from "@azimuth/zonal-service/evidence.ts";
 import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
 import type { AssertionResult } from "../evidence/assertion-result.ts";
 import type { DrillTimes } from "../evidence/drill-times.ts";
@@ -21,6 +21,8 @@ import { quietMs, routeCountMin } from "../spec/thresholds.ts";
 import { countExposed, resultOfShare } from "./exposure.ts";
 
 export interface UserEvidence extends Pick<UsersSummary, "findings" | "checks" | "zones"> {
+  /** The drill's assertions about users. */
+  readonly assertions: readonly UserAssertion[];
   /** The requests that count. */
   readonly requests: readonly UserRequest[];
   readonly periods: readonly InstancePeriod[];
@@ -115,17 +117,8 @@ function check(assertion: UserAssertion, evidence: UserEvidence): AssertionResul
     }
     case "crashes":
       return checkCrashes(assertion.max, evidence);
-    case "userLatency": {
-      const name = `users' p${assertion.percentile} latency is at most ${durationText(assertion.msMax)}`;
-      const served = requests.filter(({ failure }) => failure === null);
-      const ms = percentileOf(served.map(durationOf), assertion.percentile);
-      if (ms === undefined) return untested(name, "no request succeeded");
-      return resultOfShare(name, ms <= assertion.msMax, durationText(ms), {
-        exposed: countExposed(served, "successful request", evidence),
-        total: served.length,
-        percentMax: 100 - assertion.percentile,
-      });
-    }
+    case "userLatency":
+      return checkLatency(assertion, evidence);
     case "userOutage":
       return checkOutage(assertion.msMax, evidence);
     case "userRecovery":
@@ -133,6 +126,32 @@ function check(assertion: UserAssertion, evidence: UserEvidence): AssertionResul
     case "lost":
       return checkLost(assertion.requestsMax, evidence);
   }
+}
+
+/**
+ * A slow request must not leave the percentile by failing too. One that the service has not answered is left to the
+ * drill's limit on failures, if there is one, because every loss of an instance causes some.
+ */
+function checkLatency(
+  { percentile, msMax, route }: Extract<UserAssertion, { readonly kind: "userLatency" }>,
+  evidence: UserEvidence,
+): AssertionResult {
+  const name = `users' p${percentile} latency is at most ${durationText(msMax)}`;
+  const limitsFailures = evidence.assertions.some(
+    (each) => /^user(Errors|Timeouts|Outage)$/.test(each.kind) && (each.route ?? route) === route,
+  );
+  const served = evidence.requests.filter(({ failure }) => failure === null);
+  const late = evidence.requests.filter(
+    (request) => request.failure !== null && durationOf(request) > msMax && (isOwnError(request) || !limitsFailures),
+  );
+  const ms = percentileOf([...served, ...late].map(durationOf), percentile);
+  if (ms === undefined) return untested(name, "no request succeeded");
+  const included = ms > msMax && late.length > 0 ? `, including ${countText(late.length, "failed request")}` : "";
+  return resultOfShare(name, ms <= msMax, durationText(ms) + included, {
+    exposed: countExposed(served, "successful request", evidence),
+    total: served.length + late.length,
+    percentMax: 100 - percentile,
+  });
 }
 
 function checkCrashes(max: number, { periods, zones }: UserEvidence): AssertionResult {

@@ -90,8 +90,12 @@ function checkRoute(input: Input, traces: readonly Trace[]): ItemsResult {
   });
   const acknowledged = traces.filter(({ last }) => last.result === "ok");
   if (acknowledged.length === 0) return result(0, ["no request was acknowledged"]);
-  if (!isTraceable(acknowledged, context)) {
-    const undecided = findUnstoredRoute(input, acknowledged);
+  const [isTraced, storing] = [isTraceable(acknowledged, context), acknowledged.filter(({ items }) => items.size > 0)];
+  // A route that begins to store only after the steady state has dropped the writes until then.
+  const undecided = isTraced && countBefore(storing, context) > 0 ? [] : findUnstoredRoute(input, acknowledged);
+  if (isTraced && undecided.length > 0)
+    return result(0, ["no request of the steady state left an item"], { undecided });
+  if (!isTraced) {
     const reason = acknowledged.some(({ values }) => values.length > 0)
       ? "no item contains a value of the requests or their responses"
       : "the requests have no unique value, such as {id}";

@@ -171,6 +171,10 @@ function judgeDifference(
   if (kind === "loss" && runs.some(({ first }) => explain(context, first.request, aftermathMs) !== undefined)) {
     return [{ level: "error", members }];
   }
+  // Content that is only ever lost after a failed call needs no fault to explain it.
+  if (kind === "loss" && all.every(({ request }) => hasFailedCall(context, request))) {
+    return [{ level: "error", members: all }];
+  }
   const isLasting = kind !== "loss" && runs.some((run) => run.isLasting);
   if (isLasting && path !== statusPath && !isUncertain && beginsAtFailure(context, all, later)) {
     return [{ level: "error", members }];

@@ -39,5 +39,6 @@ export const longTests: readonly string[] = [
   "tools/simulation/test/final-checks.test.ts",
   "tools/simulation/test/scrub.test.ts",
   "packages/storage/test/log-store-crash.test.ts",
+  "test/verdicts/simulation.test.ts",
   "services/request-router/test/reachability.test.ts",
 ];

@@ -18,7 +18,7 @@ export function findDoubt(
   const measure = measureOf(name);
   if (max === undefined || measure.needs.some((evidence) => record[evidence] === undefined)) return undefined;
   const whole = record as Parameters<NonNullable<typeof measure.of>>[0];
-  if (!measure.isLatency || limitsFailures) return measure.doubtOf?.(whole);
+  if (!measure.isLatency || limitsFailures) return measure.doubtOf?.(whole, max);
   const requests = divideRequests(record)[measure.period].map((request) =>
     request.hasSucceeded ? request : { ...request, ended: never },
   );

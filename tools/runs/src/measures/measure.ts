@@ -18,8 +18,8 @@ export interface Measure<Needed extends keyof Evidence = keyof Evidence> {
   ofModel?(record: ModelRecord): number | null;
   /** Returns whether the true value may be higher. */
   isLowerBound?(record: Schedule & Pick<Evidence, Needed>): boolean;
-  /** Returns a clause if a low value proves nothing in this run. It receives the requests of all periods. */
-  doubtOf?(record: RunRecord & Pick<Evidence, Needed>): string | undefined;
+  /** Returns a clause if a value up to `max` proves nothing in this run. It receives the requests of all periods. */
+  doubtOf?(record: RunRecord & Pick<Evidence, Needed>, max: number): string | undefined;
   /** Whether a load of the capacity model that has not reached its total leaves it too low. */
   readonly growsWithLoad?: true;
   /** Returns the number of requests on which a share or a percentile rests. */

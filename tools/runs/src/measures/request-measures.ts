@@ -4,7 +4,7 @@ import { hasSucceeded, wasThrottled, type RecordedRequest } from "../record/reco
 import type { Evidence, Schedule } from "../record/run-record.ts";
 import { begunIn, latencyOf, maxOf, meanOf, percentOf, periodsOf, ratioOf } from "./arithmetic.ts";
 import { defineMeasure, never, type Measure, type PeriodName } from "./measure.ts";
-import { writeOutageOf } from "./write-outage.ts";
+import { doubtOfWriteOutage, writeOutageOf } from "./write-outage.ts";
 
 /** Requests count as recovered only if none failed in this last part of the load. */
 export const recoveredForMs = 1_000;
@@ -124,6 +124,7 @@ export const requestMeasures = {
     meaning:
       "the longest time for which a partition had no leader, or a partition or a key acknowledged none of its writes",
     of: writeOutageOf,
+    doubtOf: doubtOfWriteOutage,
   }),
   stalePercent: defineMeasure({
     label: "stale reads",

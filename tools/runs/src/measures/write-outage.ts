@@ -4,7 +4,7 @@ import type { RecordedRequest } from "../record/recorded-request.ts";
 import type { Evidence, Period, Schedule } from "../record/run-record.ts";
 import { durationOf, maxOf } from "./arithmetic.ts";
 import { never } from "./measure.ts";
-import { findUnavailableKeys } from "./unavailable-keys.ts";
+import { findUnavailableKeys, type KeyOutage } from "./unavailable-keys.ts";
 import { findUnservedPeriods } from "./unserved-periods.ts";
 
 export function writeOutageOf(record: Schedule & Pick<Evidence, "requests" | "partitionOf" | "events">): number | null {
@@ -28,10 +28,24 @@ export function writeOutageOf(record: Schedule & Pick<Evidence, "requests" | "pa
       periods.filter((period) => period.partition === partition),
     ),
   );
-  return maxOf([...ofPartitions, ...outagesOfKeys(requests, partitionOf)]);
+  const ofKeys = outagesOfKeys(requests, partitionOf).filter(({ isDoubtful }) => !isDoubtful);
+  return maxOf([...ofPartitions, ...ofKeys.map(durationOf)]);
 }
 
-function outagesOfKeys(requests: readonly RecordedRequest[], partitionOf: Evidence["partitionOf"]): readonly number[] {
+export function doubtOfWriteOutage(
+  { requests, partitionOf, times }: Schedule & Pick<Evidence, "requests" | "partitionOf">,
+  msMax: number,
+): string | undefined {
+  const measured = requests.filter(({ ended }) => ended >= times.measuredFrom);
+  return outagesOfKeys(measured, partitionOf).some((outage) => durationOf(outage) > msMax)
+    ? "the writes were too few to tell whether a key was unavailable for longer"
+    : undefined;
+}
+
+function outagesOfKeys(
+  requests: readonly RecordedRequest[],
+  partitionOf: Evidence["partitionOf"],
+): readonly KeyOutage[] {
   const attempts = requests
     .filter(({ kind }) => kind === "write")
     .flatMap(({ operation, items, attempts: own }) => {
@@ -45,9 +59,7 @@ function outagesOfKeys(requests: readonly RecordedRequest[], partitionOf: Eviden
         hasSucceeded: outcome === "completed",
       }));
     });
-  return findUnavailableKeys(attempts)
-    .outages.filter(({ isDoubtful }) => !isDoubtful)
-    .map(durationOf);
+  return findUnavailableKeys(attempts).outages;
 }
 
 /** Returns the longest outage of one partition. */

@@ -34,3 +34,8 @@ export function matchesKey(filter: KeyFilter, { partition, sort }: KeyTexts): bo
   const { key = partition, keyPrefix = "", sortKey = sort } = filter;
   return partition === key && partition.startsWith(keyPrefix) && sort === sortKey;
 }
+
+/** Returns whether a fault affects the same keys again and again, and spares the others. */
+export function selectsKeys(fault: KeyFilter & { readonly kind: string; readonly shareOf?: string }): boolean {
+  return namesKeys(fault) || fault.shareOf === "keys";
+}

@@ -122,6 +122,17 @@ test("short outages of the table that meet the same key do not add up", () => {
   }
 });
 
+test("keys with one or two calls each cannot show an outage, so a fault that selects keys leaves it untested", () => {
+  const unique = { keysAt: (turn: number) => [turn], fails: (key: number) => key % 5 < 2 };
+  assert.match(
+    judge(unique, true).text,
+    /^untested: calls to the table Things failed for 15 s, and their keys got too few/,
+  );
+  assert.deepEqual(judge(unique).outages, []);
+  assert.match(judge(unique, false).text, /^passed/);
+  assert.match(judge({ keysAt: (turn) => [turn % 180], fails: (key) => key === 100 }).text, /^untested: .* too few/);
+});
+
 test("the time for keys grows no faster than the calls", () => {
   const timeFor = (count: number): number => {
     const calls = callsOf(

@@ -32,6 +32,8 @@ export interface Evidence {
   readonly times: DrillTimes;
   readonly calls: readonly Call[];
   readonly hasFaults: boolean;
+  /** Whether a fault may have made keys unavailable, so that their failures need not be random errors. */
+  readonly faultsSelectKeys?: boolean | undefined;
   /** The fault that ended last, or has not ended, if Azimuth did not inject it. */
   readonly lastOutsideFault?: LoggedFault | undefined;
   readonly unrecorded?: Unrecorded;
@@ -154,6 +156,11 @@ function checkOutage(msMax: number, evidence: Evidence): AssertionResult {
   if (hasHiddenLoss) return untested(name, hiddenLoss);
   if (silenceMs > msMax) {
     return untested(name, `no successful call was recorded for ${durationText(silenceMs)} while a router was gone`);
+  }
+  const { unretriedFailures: open } = stats;
+  if (evidence.faultsSelectKeys && open !== undefined && open.ms > msMax) {
+    const clause = `calls to the table ${open.table} failed for ${durationText(open.ms)}`;
+    return untested(name, `${clause}, and their keys got too few calls to show an outage; use each key repeatedly`);
   }
   const ofTables = measuredCalls(evidence).filter(({ tables }) => tables.length > 0);
   const failures = ms === 0 && stats.failed > 0 ? `, although ${countText(stats.failed, "call")} failed` : "";

@@ -1,5 +1,6 @@
 // Examines the recorded traffic of a drill: it runs the detectors, checks the database guarantees and judges the
 // assertions about DynamoDB calls. It is a pure function.
+import { selectsKeys } from "@azimuth/faults/key-filter.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import { resultOf, untested } from "@azimuth/runs/measures/checked-assertion.ts";
@@ -106,6 +107,7 @@ export function examineTraffic(
   const evidence: Evidence = {
     ...seen,
     hasFaults: faults.some((fault) => !isEnvironment(fault, times)),
+    faultsSelectKeys: faults.some(({ spec }) => selectsKeys(spec)),
     regions: regions?.summary,
     results: readBack.results,
     hasBuiltInLoad: hasBuiltInLoad(drill),

@@ -41,6 +41,7 @@ export interface RouterLog {
   readonly partitionOf: (item: ItemKey) => number | undefined;
   /** Whether all steps only alter responses, so that no partition can have been lost. */
   readonly hasOnlyResponseFaults: boolean;
+  readonly faultsSelectKeys?: boolean;
 }
 
 const simulatedKinds = [
@@ -81,7 +82,14 @@ export function judgeRecord(
     .sort((one, other) => one.began - other.began);
   const stats = computeCallStats(calls, times, [], isSteady && faults.length > 0);
   const resilience = measureResilience(calls, times, stats);
-  const seen = { calls, times, stats, resilience, hasFaults: faults.length > 0 };
+  const seen = {
+    calls,
+    times,
+    stats,
+    resilience,
+    hasFaults: faults.length > 0,
+    faultsSelectKeys: log.faultsSelectKeys,
+  };
   const found = detectFindings(log, loadEnded, ignore);
   // In a search, other seeds check what the crashes of routers hide in this one.
   const isSearch = simulatedSteps.some(({ kind }) => kind === "random");

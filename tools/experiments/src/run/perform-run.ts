@@ -4,6 +4,7 @@
 //
 // The start and the final check have the default machines, so that a cluster which cannot work with the experiment's
 // machines is measured as unavailable, and is still checked.
+import { selectsKeys } from "@azimuth/faults/key-filter.ts";
 import type { ClusterEvent } from "@azimuth/cluster/events/cluster-event.ts";
 import { needsRouterLog, type RouterLog } from "@azimuth/drills/judge/judge-record.ts";
 import { isResponseFault } from "@azimuth/faults/fault-names.ts";
@@ -126,6 +127,7 @@ async function runLoad(run: Run, hooks: RunHooks): Promise<SimulatedRun> {
   const { rate, tracksStaleness } = profileOf(point.load);
   const { requests = [], gaps = [], hasDroppedBodies = false } = logs ?? {};
   const partitionOf: RouterLog["partitionOf"] = (item) => locateItem(watch.groups, item);
+  const faultsSelectKeys = point.faults.some(({ fault }) => selectsKeys(fault));
   const hasOnlyResponseFaults =
     point.nodeSteps.length === 0 && point.faults.every(({ fault }) => isResponseFault(fault));
   return {
@@ -146,7 +148,7 @@ async function runLoad(run: Run, hooks: RunHooks): Promise<SimulatedRun> {
     events: watch.relate(allEvents),
     machines: usage,
     destroyedItems: audit === undefined ? 0 : audit.destroyedItems,
-    routerLog: { requests, gaps, hasDroppedBodies, tables, partitionOf, hasOnlyResponseFaults },
+    routerLog: { requests, gaps, hasDroppedBodies, tables, partitionOf, hasOnlyResponseFaults, faultsSelectKeys },
     stepProblems: [...steps.problems, ...untested],
     ineffectiveSteps: ineffective.length,
     exceededLimits: [...limits.sentences],

@@ -23,6 +23,7 @@ const scripts: readonly Job[] = [
   { path: "test/compose/check.ts", stage: "containers", seconds: 320 },
   { path: "test/compose/check-firewall.ts", stage: "containers", seconds: 70 },
   { path: "test/compose/check-console.ts", stage: "containers", seconds: 190 },
+  { path: "test/compose/check-outside.ts", stage: "containers", seconds: 60 },
   { path: "test/compose/check-walk-throughs.ts", stage: "containers", seconds: 140 },
   { path: "test/compose/check-experiments.ts", stage: "containers", seconds: 280 },
 ];

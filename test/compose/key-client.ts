@@ -9,8 +9,15 @@ const pauseMs = 150;
 
 export interface Calls {
   count: number;
+  /** The calls with several attempts, whether or not they failed. */
+  retried: number;
   slowestMs: number;
   readonly failures: string[];
+}
+
+/** The part of a response or an error in which the SDK counts its attempts. */
+interface Result {
+  readonly $metadata?: { readonly attempts?: number };
 }
 
 export class KeyClient {
@@ -18,7 +25,7 @@ export class KeyClient {
   readonly #table: string;
   readonly #acknowledged = new Map<number, number>();
   readonly #workers: readonly Promise<void>[];
-  #calls: Calls = { count: 0, slowestMs: 0, failures: [] };
+  #calls: Calls = { count: 0, retried: 0, slowestMs: 0, failures: [] };
   #round = 0;
   #isRunning = true;
   /** The reads that returned less than an acknowledged write. */
@@ -32,7 +39,7 @@ export class KeyClient {
 
   /** Returns the record of the calls that begin from now until the next call of this method. */
   beginPhase(): Calls {
-    return (this.#calls = { count: 0, slowestMs: 0, failures: [] });
+    return (this.#calls = { count: 0, retried: 0, slowestMs: 0, failures: [] });
   }
 
   async stop(): Promise<void> {
@@ -53,23 +60,30 @@ export class KeyClient {
       await this.#call(() => this.#read(key));
       await this.#call(async () => {
         const Item = { id: { S: `key-${key}` }, version: { N: `${version}` } };
-        await this.#client.send(new PutItemCommand({ TableName: this.#table, Item }));
+        const result = await this.#client.send(new PutItemCommand({ TableName: this.#table, Item }));
         this.#acknowledged.set(key, version);
+        return result;
       });
     }
   }
 
-  async #read(key: number): Promise<void> {
+  async #read(key: number): Promise<Result> {
     const expected = this.#acknowledged.get(key) ?? -1;
     const input = { TableName: this.#table, Key: { id: { S: `key-${key}` } }, ConsistentRead: true };
-    const found = Number((await this.#client.send(new GetItemCommand(input))).Item?.["version"]?.N ?? -1);
+    const result = await this.#client.send(new GetItemCommand(input));
+    const found = Number(result.Item?.["version"]?.N ?? -1);
     if (found < expected) this.stale.push(`key-${key} has version ${found}, not ${expected}`);
+    return result;
   }
 
-  async #call(send: () => Promise<void>): Promise<void> {
+  async #call(send: () => Promise<Result>): Promise<void> {
     const [calls, began] = [this.#calls, performance.now()];
-    await send().catch((error) => calls.failures.push(`${new Date().toISOString()} ${String(error)}`));
+    const { $metadata } = await send().catch((error: Result) => {
+      calls.failures.push(`${new Date().toISOString()} ${String(error)}`);
+      return error;
+    });
     calls.count++;
+    if (($metadata?.attempts ?? 1) > 1) calls.retried++;
     calls.slowestMs = Math.max(calls.slowestMs, performance.now() - began);
   }
 }

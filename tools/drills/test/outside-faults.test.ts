@@ -230,6 +230,14 @@ test("the loss of a router passes, with the calls of the other routers checked, 
   );
 });
 
+test("errors are untested after the loss of a router if the application does not retry", async () => {
+  const { assertions } = await run({ down: ["router-2"], from: 3_000, to: 13_000, failsOver: true, attemptsMax: 1 });
+  assert.deepEqual(
+    [assertions[0]?.result, assertions[0]?.actual],
+    ["untested", "calls to router-2 may have failed unseen, as the client does not retry"],
+  );
+});
+
 test("a fault period whose calls were mostly unchecked gives no verdict", async () => {
   const { results, outcome, why } = await run({ down: ["router-2"], from: 3_000, to: 5_500, failsOver: true });
   assert.deepEqual([results, outcome], [["passed", "passed"], "none"]);

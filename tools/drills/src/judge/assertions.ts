@@ -14,6 +14,7 @@ import { endsWithWrongChecksum, wrongChecksumText } from "../evidence/traffic/wr
 import type { CallStats } from "../measure/calls/call-stats.ts";
 import { outageText } from "../measure/calls/outages.ts";
 import type { TrafficLoss } from "../measure/calls/traffic-loss.ts";
+import type { UnseenFailures } from "../measure/calls/unseen-failures.ts";
 import type { Finding } from "../measure/findings/finding.ts";
 import type { RegionsSummary } from "../measure/regions/regions-summary.ts";
 import { backlogFix, checkResilience } from "../measure/resilience/check-resilience.ts";
@@ -63,6 +64,7 @@ export interface Unrecorded {
   readonly routers: readonly string[];
   /** The calls whose last recorded attempt failed, and whose next attempt one of these routers may have served. */
   readonly undecided: number;
+  readonly unseen?: UnseenFailures;
   /** Whether all routers were gone at some time. */
   readonly isTotal: boolean;
   /** Whether calls may have failed unseen, because the endpoint did not respond. */
@@ -116,7 +118,7 @@ function checkErrors(percentMax: number, evidence: Evidence): AssertionResult {
   if (down !== undefined && result === "passed") {
     return untested(name, `the calls to ${down.region} were not recorded while it was down; assert "outage"`);
   }
-  const { routers = [], undecided = 0, isTotal = false } = evidence.unrecorded ?? {};
+  const { routers = [], undecided = 0, isTotal = false, unseen } = evidence.unrecorded ?? {};
   if (result === "passed") {
     if (evidence.unrecorded?.wasEndpointDown) {
       return untested(name, 'no call was recorded while the endpoint was down; assert "outage"');
@@ -124,6 +126,10 @@ function checkErrors(percentMax: number, evidence: Evidence): AssertionResult {
     if (isTotal) return untested(name, 'no call was recorded while all routers were down; assert "outage"');
     if (100 * (stats.failed + undecided) > percentMax * (stats.calls + undecided)) {
       return untested(name, `${undecided} calls failed, unless ${routers.join(" or ")} served their retries`);
+    }
+    const open = undecided + (unseen?.countMax ?? 0);
+    if (unseen !== undefined && 100 * (stats.failed + open) > percentMax * (stats.calls + open)) {
+      return untested(name, `calls to ${unseen.routers.join(" or ")} may have failed unseen, as ${unseen.reason}`);
     }
     const unconfirmed = calls.filter(endsWithWrongChecksum).length;
     if (100 * (stats.failed + unconfirmed) > percentMax * stats.calls) {
@@ -136,7 +142,8 @@ function checkErrors(percentMax: number, evidence: Evidence): AssertionResult {
       return untested(name, `${doubtful} calls without an invocation id failed, unless the next ones were retries`);
     }
   }
-  const basis = routers.length === 0 ? "" : ` of the recorded calls; some to ${routers.join(" and ")} are unknown`;
+  const gone = [...new Set([...routers, ...(unseen?.routers ?? [])])];
+  const basis = gone.length === 0 ? "" : ` of the recorded calls; some to ${gone.join(" and ")} are unknown`;
   return { ...share, actual: `${actual}${basis}` };
 }
 
@@ -251,7 +258,7 @@ function checkFindings(kind: "findings" | "warnings", max: number, evidence: Evi
   }
   if (length <= max && regions?.missingEvidence) return untested(name, regions.missingEvidence);
   const types = regions?.tables.length ? findingTypes : singleRegionTypes;
-  const gone = evidence.unrecorded?.routers.length ? ", which exclude the time in which a router was gone" : "";
+  const gone = evidence.unrecorded?.routers.length ? ", which exclude the time of a router's lost log" : "";
   const kinds = evidence.hasBuiltInLoad ? "" : `; checked: ${types.join(", ")}`;
   const checked = `none in ${analysed} requests${gone}${kinds}`;
   return resultOf(name, length <= max, length === 0 ? checked : `${length} found`, {

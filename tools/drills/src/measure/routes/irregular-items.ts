@@ -77,7 +77,9 @@ export function checkIrregularTable(context: CheckContext, route: IrregularRoute
         (claimsCreation(trace.last) && !isUnusual(trace))),
   );
   const count = deviating.length - lost.length;
-  const clause = `${lost.length > 0 ? "Another " : ""}${count} of ${states.length} ${name} did not leave the usual ${usual === 1 ? "item" : `${usual} items`}`;
+  const clause =
+    `${lost.length > 0 ? "Another " : ""}${count} of ${states.length} ${name} ` +
+    `did not leave the usual ${usual === 1 ? "item" : `${usual} items`}`;
   return {
     open: lacking.length,
     waiting: 0,

@@ -43,7 +43,7 @@ function findDown(
   { faultsBegan }: DrillTimes,
   keysOf: (request: UserRequest) => readonly string[],
 ): readonly KeyOutage[] {
-  // A request that is refused with a 4xx from the start is a mistake in the traffic, which the verdict names as such.
+  // A request that is refused with a 4xx from the start is an error in the traffic, which the verdict names as such.
   const refused = new Set(
     requests
       .filter(({ failure, status, ended }) => failure !== null && status >= 400 && status < 500 && ended < faultsBegan)

@@ -176,7 +176,7 @@ export function judgedOf({ outcome, why, assertions, guarantees }: Shown, { name
 /** Returns an entry for each of the rows. */
 export function mapRows<Name extends Check, Row, Entry>(
   rows: Readonly<Record<Name, Row>>,
-  entryOf: (row: Row, check: Name) => Entry,
+  entryOf: (row: Row, check: NoInfer<Name>) => Entry,
 ): Record<Name, Entry> {
   const entries = Object.entries<Row>(rows).map(([check, row]) => [check, entryOf(row, check as Name)]);
   return Object.fromEntries(entries) as Record<Name, Entry>;

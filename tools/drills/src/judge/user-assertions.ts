@@ -18,7 +18,7 @@ import { measureRecovery } from "../measure/users/user-recovery.ts";
 import type { UserOutage, UsersSummary } from "../measure/users/users-summary.ts";
 import type { Assertion, UserAssertion } from "../spec/drill.ts";
 import { quietMs, routeCountMin } from "../spec/thresholds.ts";
-import { countExposed, resultOfShare } from "./exposure.ts";
+import { countExposed, percentText, resultOfShare } from "./exposure.ts";
 
 export interface UserEvidence extends Pick<UsersSummary, "findings" | "checks" | "zones"> {
   /** The drill's assertions about users. */
@@ -103,7 +103,7 @@ function check(assertion: UserAssertion, evidence: UserEvidence): AssertionResul
       const { length } = requests.filter(({ failure }) => failure !== null);
       const percent = (100 * length) / requests.length;
       const [{ percentMax }, total] = [assertion, requests.length];
-      const actual = `${Number(percent.toFixed(2))}% (${length} of ${total})`;
+      const actual = `${percentText(percent)} (${length} of ${total})`;
       return resultOfShare(name, percent <= percentMax, actual, { exposed, total, percentMax });
     }
     case "userTimeouts":
@@ -167,7 +167,10 @@ function checkCrashes(max: number, { periods, zones }: UserEvidence): AssertionR
   const [first, other] = new Set(periods.filter(({ state }) => state === "crashed").map(({ detail }) => detail));
   const detail = (other === undefined ? first : undefined) ?? "exited";
   const examined = { count: zones.length, unit: "instance" };
-  return resultOf(name, count <= max, count === 0 ? "none did" : `${names} ${detail}`, examined);
+  // The exits of a start during an outage are not among the zones' crashes.
+  const exits = periods.filter(({ state }) => state === "crashed").length;
+  const none = exits === 0 ? "none did" : `none did, apart from ${countText(exits, "excused exit")}`;
+  return resultOf(name, count <= max, count === 0 ? none : `${names} ${detail}`, examined);
 }
 
 /** The worst route counts, so that requests which need no database cannot hide those that hang. */
@@ -184,7 +187,7 @@ function checkTimeouts(percentMax: number, { requests, times, hasFaults }: UserE
   });
   const { percent, text } = shares.reduce((worst, each) => (each.percent > worst.percent ? each : worst));
   const examined = { count: during.length, unit: "request", ...(hasFaults && { scope: "during the faults" }) };
-  return resultOf(name, percent <= percentMax, `${Math.round(percent)}% (${text}) got none`, examined);
+  return resultOf(name, percent <= percentMax, `${percentText(percent, 0)} (${text}) got none`, examined);
 }
 
 function checkOutage(msMax: number, { requests, times, hasFaults }: UserEvidence): AssertionResult {
@@ -197,7 +200,11 @@ function checkOutage(msMax: number, { requests, times, hasFaults }: UserEvidence
     return untested(name, `the requests were too few to tell whether ${userOutageText(doubtful)}; raise the rate`);
   }
   const exposed = countExposed(requests, "request", { times, hasFaults });
-  if (outage === null) return resultOf(name, true, "they failed no more often than in the steady state", exposed);
+  if (outage === null) {
+    const { failed: count } = countsOf(requests);
+    const actual = count === 0 ? "none failed" : `${count} of ${requests.length} requests failed, without an outage`;
+    return resultOf(name, true, actual, exposed);
+  }
   const afterMs = outage.began + outage.ms - times.faultsEnded;
   const end = outage.isOngoing
     ? ", and still did at the end"

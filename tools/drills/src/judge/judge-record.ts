@@ -14,11 +14,10 @@ import type { DrillTimes } from "../evidence/drill-times.ts";
 import type { Call } from "../evidence/traffic/calls.ts";
 import { segmentsOf } from "../evidence/traffic/segments.ts";
 import { defineTables } from "../evidence/traffic/table-definitions.ts";
-import { readTraffic, type Traffic } from "../evidence/traffic/traffic.ts";
+import { readTraffic } from "../evidence/traffic/traffic.ts";
 import { unseenByClient } from "../evidence/traffic/unanswered-calls.ts";
 import { computeCallStats, type CallStats } from "../measure/calls/call-stats.ts";
 import { overlap } from "../measure/calls/outage-periods.ts";
-import { findUncheckedPeriod } from "../measure/calls/unchecked-calls.ts";
 import { isIgnored } from "../measure/findings/group-findings.ts";
 import { measureResilience } from "../measure/resilience/resilience.ts";
 import { timeoutSlackMs } from "../measure/resilience/unanswered-requests.ts";
@@ -93,7 +92,7 @@ export function judgeRecord(
   const found = detectFindings(log, loadEnded, ignore);
   // In a search, other seeds check what the crashes of routers hide in this one.
   const isSearch = simulatedSteps.some(({ kind }) => kind === "random");
-  const missingAnalysis = found.missingAnalysis ?? (isSearch ? undefined : findUnrecordedFaults(calls, log, times));
+  const missingAnalysis = found.missingAnalysis ?? (isSearch ? undefined : findUnrecordedFaults(log, times));
   const evidence = { ...seen, ...found, missingAnalysis, limitsFailures: limitsFailures(assertions) };
   const findings = assertions.some(needsRouterLog) ? evidence.findings.length : undefined;
   const whole = { ...record, findings, calls: callEvidenceOf(seen) };
@@ -119,10 +118,14 @@ function confirmSteadyState(assertion: Assertion, checked: CheckedAssertion, { b
     : checked;
 }
 
-function findUnrecordedFaults(calls: readonly Call[], { gaps }: RouterLog, times: DrillTimes): string | undefined {
-  if (gaps.length === 0) return undefined;
-  const recorded: Pick<Traffic, "calls"> = { calls: calls.filter((call) => !gaps.some((gap) => overlap(gap, call))) };
-  return findUncheckedPeriod(calls, [recorded as Traffic], times);
+/** A simulated gap has wide margins, so that a few restarts of routers cover most of a short step. */
+function findUnrecordedFaults({ requests, gaps }: RouterLog, times: DrillTimes): string | undefined {
+  const faults = { began: times.faultsBegan, ended: times.faultsEnded };
+  const isChecked = (request: Period): boolean =>
+    overlap(request, faults) && !gaps.some((gap) => overlap(gap, request));
+  return gaps.some((gap) => overlap(gap, faults)) && !requests.some(isChecked)
+    ? "no call during the faults was checked, because a router's log is missing"
+    : undefined;
 }
 
 export function canSimulate(assertion: Assertion): assertion is SimulatedAssertion {

@@ -181,7 +181,7 @@ test("an instance that crashes when DynamoDB fails is a problem, with its output
 test("lost responses outlast the usual retries, and a write that still never failed is listed as not repeated", async () => {
   const limits = async (attempts: number) => {
     const { results } = await runVirtualScenarios(
-      drill().replace("GET /products", '"PUT /orders/{id}"'),
+      drill().replace("GET /products", '"POST /orders/{id}"'),
       serving(({ call, sleep }) => async () => {
         for (let attempt = 0; attempt < attempts; attempt++, await sleep(100)) if (await call()) return 200;
         return 503;
@@ -193,7 +193,7 @@ test("lost responses outlast the usual retries, and a write that still never fai
   };
   assert.deepEqual(
     [await limits(8), await limits(100)],
-    [[], ['In "DynamoDB loses responses" no PUT /orders/{id} failed, so no user repeated one.']],
+    [[], ['In "DynamoDB loses responses" no POST /orders/{id} failed, so no user repeated one.']],
   );
 });
 

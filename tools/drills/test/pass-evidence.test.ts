@@ -8,6 +8,7 @@ import type { History } from "../src/evidence/history.ts";
 import { upgradeHistory } from "../src/evidence/old-histories.ts";
 import { callsOf } from "../src/evidence/traffic/calls.ts";
 import { buildVerdict } from "../src/judge/build-verdict.ts";
+import { withDrill } from "../src/judge/other-drill.ts";
 import { checkFailedShare, checkLatency } from "../src/judge/call-limits.ts";
 import { computeCallStats } from "../src/measure/calls/call-stats.ts";
 import { checkGuarantees } from "../src/measure/guarantees/check-guarantees.ts";
@@ -118,4 +119,14 @@ test("a drill with a built-in load does not list the kinds of an application's b
     verdictText(buildVerdict({ ...history, drill: { ...history.drill, load } }), style);
   assert.match(textOf(undefined), /no findings: none in \d+ requests; checked: applied twice/);
   assert.match(textOf({ name: "counter", perSecond: 10 }), /no findings: none in \d+ requests\n/);
+});
+
+test("an alarm that the drill did not watch is untested when its history is judged again", async () => {
+  const history = await passing();
+  const drill = { ...history.drill, assertions: [{ kind: "alarm", name: "Errors" } as const] };
+  assert.equal(buildVerdict(withDrill(history, history.drill)).outcome, "passed");
+  assert.equal(
+    buildVerdict(withDrill(history, drill)).why,
+    'Untested: "the alarm Errors" (the drill did not watch it).',
+  );
 });

@@ -9,6 +9,7 @@ import type { CallsHistory } from "@azimuth/drills/evidence/samples/calls-histor
 import { concealed, withoutSecrets } from "@azimuth/drills/evidence/conceal.ts";
 import { verdictText } from "@azimuth/drills/report/report-text.ts";
 import { buildVerdict } from "@azimuth/drills/judge/build-verdict.ts";
+import { withDrill } from "@azimuth/drills/judge/other-drill.ts";
 import type { History } from "@azimuth/drills/evidence/history.ts";
 import { isCallsHistory, readHistory } from "@azimuth/drills/evidence/history-file.ts";
 import { fileBytesMax, InputFileError } from "@azimuth/foundation/real-input-file.ts";
@@ -56,7 +57,7 @@ export async function judgeHistory(context: CommandContext, command: JudgeHistor
   const drill =
     other === undefined ? history.drill : withService({ ...history.drill, assertions, serviceAssertions, ignore }, {});
   // Earlier versions left some secrets in a history.
-  const verdict = withoutSecrets(buildVerdict({ ...history, drill }), projectSecrets(context, { drill }));
+  const verdict = withoutSecrets(buildVerdict(withDrill(history, drill)), projectSecrets(context, { drill }));
   print(verdictText(verdict, context));
   if (command.reports !== undefined) {
     await withReports(join(reportsFolder(context, command.reports), fileNameOf(drill.name)), {}, (path) => {

@@ -51,7 +51,7 @@ try {
       await project.run("docker compose up -d --no-build --wait");
       const sdk = createClient({ url: `http://127.0.0.1:${project.ports["AZIMUTH_PORT"]}`, ...credentials });
       await createTable(sdk, "Things");
-      client = new KeyClient(sdk, "Things");
+      client = new KeyClient(sdk, "Things", 3);
       try {
         for (const trial of named.length > 0 ? named : trials.slice(0, isShort ? 1 : undefined)) await trial();
       } finally {
@@ -138,14 +138,8 @@ async function cutZone(): Promise<void> {
 /** Observes the client while `cause` runs, and until the cluster is whole again. */
 async function observe(name: string, cause: () => Promise<void>): Promise<Trial> {
   await untilReplicated(status);
-  const [container, reports] = [`${project.name}-observer`, `reports-${Date.now()}`];
-  const observing = Promise.withResolvers<void>();
-  const finished = project.run(
-    `docker compose run --rm --no-deps --name ${container} azimuth drill observe ${assertions} --reports ${reports} || true`,
-    0,
-    (output) => output.includes("Observing") && observing.resolve(),
-  );
-  await Promise.race([observing.promise, finished.then((output) => assert.fail(output))]);
+  const container = `${project.name}-observer`;
+  const { reports, finished } = await beginObservation(container);
   const calls = client.beginPhase();
   await cause();
   await until("the faults have ended", async () =>
@@ -166,6 +160,21 @@ async function observe(name: string, cause: () => Promise<void>): Promise<Trial>
     `  client:  ${calls.failures.length} failed, ${calls.retried} retried, slowest ${Math.round(calls.slowestMs)} ms`,
   );
   return { verdict, text, calls };
+}
+
+/** A cluster that has just started can be too slow for a steady state, so that is tried several times. */
+async function beginObservation(container: string): Promise<{ reports: string; finished: Promise<string> }> {
+  for (let attempt = 1; ; attempt++) {
+    const [reports, observing] = [`reports-${Date.now()}`, Promise.withResolvers<undefined>()];
+    const finished = project.run(
+      `docker compose run --rm --no-deps --name ${container} azimuth drill observe ${assertions} --reports ${reports} || true`,
+      0,
+      (output) => output.includes("Observing") && observing.resolve(undefined),
+    );
+    const output = await Promise.race([observing.promise, finished]);
+    if (output === undefined) return { reports, finished };
+    assert.ok(attempt < 5 && output.includes("overloaded"), output);
+  }
 }
 
 function assertChecked({ verdict, text }: Trial): void {

@@ -4,7 +4,6 @@ import { setTimeout as wait } from "node:timers/promises";
 import { GetItemCommand, PutItemCommand, type DynamoDBClient } from "@aws-sdk/client-dynamodb";
 
 const keyCount = 2000;
-const workerCount = 8;
 const pauseMs = 150;
 
 export interface Calls {
@@ -31,7 +30,7 @@ export class KeyClient {
   /** The reads that returned less than an acknowledged write. */
   readonly stale: string[] = [];
 
-  constructor(client: DynamoDBClient, table: string) {
+  constructor(client: DynamoDBClient, table: string, workerCount = 8) {
     this.#client = client;
     this.#table = table;
     this.#workers = Array.from({ length: workerCount }, () => this.#work());

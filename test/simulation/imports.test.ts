@@ -1,8 +1,9 @@
 // ImportTable in the simulator, while routers and nodes die: the table is whole, or the import says what it lacks.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { StoreProblem } from "@azimuth/archive/object-store.ts";
 import { utf8 } from "@azimuth/foundation/bytes.ts";
-import { TransferCluster } from "./transfer-cluster.ts";
+import { creation, TransferCluster } from "./transfer-cluster.ts";
 
 function lines(from: number, to: number): Uint8Array {
   return utf8(
@@ -138,4 +139,41 @@ test("an import consumes no write capacity", async () => {
   assert.equal(over.ImportedItemCount, 12_000);
   // A partition serves 1,000 write units a second.
   assert.ok(over.EndTime - over.StartTime < 4, `it took ${over.EndTime - over.StartTime} s`);
+});
+
+test("an import whose download breaks off keeps every item that it has processed", async (t) => {
+  const cluster = new TransferCluster("import-with-broken-download");
+  await cluster.files.put("orders.json", lines(0, 3000));
+  async function* broken(): AsyncGenerator<Uint8Array> {
+    for (let from = 0; from < 2800; from += 700) yield lines(from, from + 700);
+    throw new StoreProblem("Unavailable", "the connection broke");
+  }
+  t.mock.method(cluster.files, "get", () => Promise.resolve(broken()));
+  const over = await cluster.within(cluster.import("orders", "orders").then((begun) => cluster.imported(begun)));
+  const stored = (await cluster.within(cluster.items("orders"))).length;
+  assert.deepEqual([over.FailureCode, over.ProcessedItemCount, over.ImportedItemCount], ["S3Error", stored, stored]);
+  assert.ok(stored > 0);
+});
+
+test("an import fits its log entries although 20 indexes copy each item", async () => {
+  const cluster = new TransferCluster("import-with-many-indexes", { partitionsPerTable: 1 });
+  // The items of one partition key are written in the order of their sort keys, so the large one ends a batch.
+  const rows = Array.from({ length: 120 }, (_, at) => ({
+    id: { S: "a".repeat(2000) },
+    shop: { S: `${100 + at}` },
+    ...(at === 119 && { text: { S: "x".repeat(400_000) } }),
+  }));
+  await cluster.files.put("orders.json", utf8(rows.map((Item) => JSON.stringify({ Item })).join("\n")));
+  const KeySchema = [
+    { AttributeName: "id", KeyType: "HASH" },
+    { AttributeName: "shop", KeyType: "RANGE" },
+  ];
+  const GlobalSecondaryIndexes = Array.from({ length: 20 }, (_, at) => ({
+    IndexName: `index${at}`,
+    KeySchema,
+    Projection: { ProjectionType: "ALL" },
+  }));
+  const more = { TableCreationParameters: { ...creation("orders"), KeySchema, GlobalSecondaryIndexes } };
+  const over = await cluster.within(cluster.import("orders", "orders", more).then((begun) => cluster.imported(begun)));
+  assert.deepEqual([over.ImportStatus, over.ImportedItemCount], ["COMPLETED", 120]);
 });

@@ -65,7 +65,7 @@ export function sweepItems(deps: PartitionDeps, state: ReplicaState, writes: Wri
     const changesSeveralItems = sweep.changesItems === true;
     if (changesSeveralItems && writes.recordsChanges) return found.map(({ task }) => task);
     return Array.from(
-      bulkBatches(found, ({ bytes }) => bytes),
+      bulkBatches(found, ({ bytes }) => bytes, changesSeveralItems ? deps.findTable(tableId) : undefined),
       (batch) => ({ ...mergeTasks(batch.map(({ task }) => task)), changesSeveralItems }),
     );
   };

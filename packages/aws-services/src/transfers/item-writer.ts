@@ -38,6 +38,7 @@ const anyName = "table";
 
 export class ItemWriter {
   readonly #deps: ItemWriterDeps;
+  readonly #table: TableDefinition;
   readonly #context: ParseContext;
   /** `items` includes those that a later one has replaced. */
   #group = { putByKey: new Map<string, PutItemCommand>(), items: 0, bytes: 0 };
@@ -47,6 +48,7 @@ export class ItemWriter {
 
   constructor(deps: ItemWriterDeps, table: TableDefinition) {
     this.#deps = deps;
+    this.#table = table;
     // The table is still CREATING for clients.
     const active = { ...table, status: "ACTIVE" } as const;
     this.#context = { ...deps.parseContext, findTable: () => active };
@@ -95,7 +97,7 @@ export class ItemWriter {
 
   /** Sends one write at a time, because a leader that decides many items in one turn delays its heartbeats. */
   async #writeInOrder(puts: readonly PutItemCommand[]): Promise<void> {
-    for (const batch of bulkBatches(puts, ({ item }) => item.length)) {
+    for (const batch of bulkBatches(puts, ({ item }) => item.length, this.#table)) {
       // A partition that has split stores only its own part, and a node of version 0.8 only the first item.
       for (let from = 0; from < batch.length;) {
         const following = batch.slice(from + 1).map(({ position, item }) => ({ position, item }));

@@ -4,7 +4,7 @@
 //
 // It ends in three idempotent steps: the outcome is saved, the table becomes available, and the job is marked as ended.
 // A router that takes over a job with a saved outcome writes no more items.
-import type { Buckets } from "@azimuth/archive/object-store.ts";
+import { StoreProblem, type Buckets } from "@azimuth/archive/object-store.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { itemToJson } from "@azimuth/model/attribute-json.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
@@ -151,6 +151,8 @@ class ImportRun {
         if (items % itemsPerCheckpoint === 0) await checkpoint(items);
       }
     } catch (error) {
+      // The rows that were read count as processed, so they are written before the import fails.
+      if (error instanceof StoreProblem) await writer.end();
       if (!(error instanceof FileProblem)) throw error;
       // The rest of this object cannot be read; the other objects can.
       this.#count({ processedItems: 1 });

@@ -83,8 +83,9 @@ export class Restorer {
       this.#state.readyTerm !== readyTerm || this.#state.descriptor.epoch !== descriptor.epoch;
     const after = restored instanceof Uint8Array ? restored : undefined;
     const table = await openTableAt(store, source, time, { undatedAfter });
+    const target = this.#deps.findTable(descriptor.tableId);
     for await (const page of table.items({ first: descriptor.firstToken, last: descriptor.lastToken }, after)) {
-      for (const items of bulkBatches(page, ({ value }) => value.length)) {
+      for (const items of bulkBatches(page, ({ value }) => value.length, target)) {
         while (!isOver() && this.#state.statistics.queued >= queuedChangesForSweepMax) await this.#pause();
         while (!isOver() && !(await this.#submit(this.#put(items)))) await this.#pause();
         if (isOver()) return;

@@ -71,10 +71,12 @@ async function lostZone(name = "a zone is killed and started"): Promise<void> {
     await start(zone);
   });
   const { verdict, text, calls } = trial;
-  assert.match(verdict.faults[0]?.fault ?? "", /^az-2 stopped responding/, text);
+  assert.match(text, /az-2 stopped responding \(not injected\): ended with a restart/);
   assert.match(text, /router-2 vanished/);
   assertChecked(trial);
   if (calls.failures.length > 0) return assert.notEqual(verdict.outcome, "passed", text);
+  // On an overloaded machine, processes that are slow to reconnect appear as further faults.
+  if (verdict.faults.some(({ outside }) => outside?.cause !== "no-response")) return assert.match(text, /overloaded/);
   // A call that needed its last attempt is a reason to doubt that none has failed.
   if (!/last attempt/.test(verdict.why ?? "")) assert.equal(verdict.outcome, "passed", text);
 }

@@ -67,6 +67,45 @@ test("a POST that drops requests fails if its steady state stored all, and is ot
   assert.equal(judge(storing(sampling, 200), { ...post, ignore }).result, "passed");
 });
 
+test("a request that stores nothing is lost if all of the steady state stored something, however many items", () => {
+  const { result, lost } = judge(({ n, id, put: store, respond }) => {
+    if (n <= 160 || n % 20 !== 7) {
+      store("Orders", { id });
+      if (n % 3 === 0) store("Orders", { id: `copy-${n}`, order: id });
+    }
+    respond(200);
+  });
+  assert.deepEqual([result, lost], ["failed", 7]);
+});
+
+test("a failed addition to a shared item is lost also beside a stored item, unless the service makes up for it", () => {
+  const ordering =
+    (expression: string, recover?: (step: Step) => void, status = 200) =>
+    (step: Step): void => {
+      step.put("Orders", { id: step.id });
+      step.updateShared(expression, isHit(step) ? { fate: "failed" } : {});
+      if (isHit(step)) recover?.(step);
+      step.respond(isHit(step) ? status : 200);
+    };
+  const adding = "ADD sold :one";
+  const { result, lost, findings } = judge(ordering(adding));
+  assert.deepEqual([result, lost], ["failed", 6]);
+  assert.equal(
+    findings[0]?.message,
+    "6 of 300 PUT /orders/{id} got 200, although their UpdateItem on Stock had failed.",
+  );
+  assert.equal(judge(ordering(adding), { ignore: [{ type: "lost", table: "Stock" }] }).result, "passed");
+  for (const [name, script] of Object.entries({
+    "the next request replaces the value": ordering("SET seen = :now"),
+    "a retry": ordering(adding, (step) => step.updateShared(adding, { after: 6 })),
+    "a later retry": ordering(adding, (step) => step.updateShared(adding, { after: 40 })),
+    "a task for a worker": ordering(adding, ({ n, put: store }) => store("Tasks", { id: `${n}` }, { after: 6 })),
+    "an error": ordering(adding, undefined, 500),
+  })) {
+    assert.equal(judge(script).lost, 0, name);
+  }
+});
+
 test("a PUT that never writes anything does not pass, unless its keys may be encoded", () => {
   assert.equal(judge(storing(() => true, 200)).result, "untested");
   assert.equal(judge(({ n, put: store, respond }) => (store("Orders", { id: `${n}` }), respond(200))).result, "passed");

@@ -26,6 +26,8 @@ export interface Step {
   put(table: string, item: Plain & { readonly id: string }, options?: CallOptions): void;
   remove(table: string, id: string, options?: CallOptions): void;
   get(options?: CallOptions): void;
+  /** Updates an item that all requests share, with none of their values. */
+  updateShared(expression: string, options?: CallOptions): void;
   /** Increments a counter. If the response is lost, the SDK's retry increments it again. */
   add(isLost: boolean, returns: string): void;
   respond(status: number, body?: unknown, more?: { readonly line?: string; readonly sent?: readonly string[] }): void;
@@ -108,6 +110,8 @@ export function judgeScript(script: (step: Step) => void, options: Options = {})
       put: (table, item, own) => write(table, item.id, item, own),
       remove: (table, key, own) => write(table, key, null, own),
       get: (own) => void call("GetItem", "Orders", {}, own),
+      updateShared: (UpdateExpression, own) =>
+        void call("UpdateItem", "Stock", { Key: { id: { S: "tea" } }, UpdateExpression }, own),
       add(isLost, ReturnValues) {
         const input = { TableName: "Orders", Key: { id: { S: id } }, UpdateExpression: "ADD likes :one", ReturnValues };
         const attempts = lostThenRepeated(0, "UpdateItem", input).slice(isLost ? 0 : 1);

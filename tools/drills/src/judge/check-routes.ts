@@ -5,7 +5,7 @@ import type { DrillTimes } from "../evidence/drill-times.ts";
 import type { LoggedFault } from "../evidence/logged-fault.ts";
 import type { ItemsRecord } from "../evidence/service-record.ts";
 import type { CheckContext } from "../measure/routes/check-context.ts";
-import { checkFailedWrites } from "../measure/routes/check-failed-writes.ts";
+import { checkFailedAdditions, checkFailedWrites } from "../measure/routes/check-failed-writes.ts";
 import { checkItems, traceItems } from "../measure/routes/check-items.ts";
 import { checkLatest } from "../measure/routes/check-latest.ts";
 import { checkRefusals } from "../measure/routes/check-refusals.ts";
@@ -80,11 +80,11 @@ export function checkRoutes(input: RoutesInput, stored: ItemsRecord | null): Dia
     reads,
     [...latest.findings, ...queued].map(({ route }) => route),
   );
-  const untraced = stored?.blindSpans.length === 0 ? items?.checks.filter(({ checked }) => checked === 0) : undefined;
-  const ofItems = [
-    ...(items?.findings ?? []),
-    ...(untraced?.flatMap(({ route }) => checkFailedWrites(context, route)) ?? []),
-  ];
+  const traced = items?.findings ?? [];
+  const refused = (stored?.blindSpans.length === 0 ? (items?.checks ?? []) : []).flatMap(({ route, checked }) =>
+    checked === 0 ? checkFailedWrites(context, route) : checkFailedAdditions(context, route, traced),
+  );
+  const ofItems = [...traced, ...refused];
   // The items show more of a request that its verification found changed, too.
   const ofReads = findVerificationFindings(context, verified, {
     immediate: items?.immediateRoutes ?? [],

@@ -68,13 +68,14 @@ export function checkIrregularTable(context: CheckContext, route: IrregularRoute
   }
   const isUnusual = unusualResponseTestOf(steady);
   const isMostlyStored = 2 * storing.length > steady.length;
+  const isAlwaysStored = storing.length === steady.length;
   const lost = lacking.filter(
     ({ trace }) =>
       !hasWritten(trace) &&
       !wasRejected(trace) &&
       trace.values.length >= (storing[0]?.trace.values.length ?? 0) &&
       ((hasFailedWrite(trace) && isMostlyStored && trace.last.status !== 202) ||
-        (claimsCreation(trace.last) && !isUnusual(trace))),
+        ((isAlwaysStored || claimsCreation(trace.last)) && !isUnusual(trace))),
   );
   const count = deviating.length - lost.length;
   const clause =

@@ -35,6 +35,12 @@ const shapeMembers = [
 /** The number of relayed attempts on each side of a recorded one that may be the same attempt. */
 const neighboursMax = 4;
 const clockErrorMs = 20;
+const addition = /(?<![#:\w])(ADD\s|list_append\s*\()|[+-]/i;
+
+/** Whether the call adds to what an item already has. */
+export function isAddition({ parts }: Pick<ProgramCall, "parts">): boolean {
+  return parts.some(({ members }) => addition.test(String(members["UpdateExpression"] ?? "")));
+}
 
 /** Returns the calls in the order in which they began. */
 export function programCallsOf(

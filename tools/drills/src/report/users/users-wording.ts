@@ -217,7 +217,7 @@ function lostLines({ drill }: DrillVerdict, users: UsersSummary): readonly Summa
   const { acknowledged: traced, lost, undecided } = lossesOf(users);
   // The findings have the lines of those that the items show.
   if (!verification?.lost && lost > 0) return [];
-  const doubt = undecided === 0 ? "" : ` ${undecided} lack an item, and may be lost.`;
+  const doubt = undecided === 0 ? "" : ` ${undecided} ${undecided === 1 ? "lacks" : "lack"} an item, and may be lost.`;
   const redirected = byRequest.reduce((sum, { statuses }) => sum + (statuses[307] ?? 0) + (statuses[308] ?? 0), 0);
   const redirects = redirected === 0 ? "" : ` ${redirected} got a 307 or 308, which acknowledges nothing.`;
   if (verification === null) {

@@ -6,6 +6,7 @@ import type { PlacedFinding } from "../../../measure/failures/placed-finding.ts"
 import { placesOf, type WrongRequest } from "../../../measure/failures/wrong-request.ts";
 import type { ComparedSample } from "../../../measure/samples/compared-sample.ts";
 import { named, repeatedWriteOf, type NamedCall } from "../../../measure/samples/find-write.ts";
+import { isAddition } from "../../../measure/users/program-calls.ts";
 import { asDetected, mayRepeatEffect } from "../../common.ts";
 import { defineRule, type Advice, type Diagnosis, type SampleDiagnosis } from "../../rule.ts";
 
@@ -25,8 +26,6 @@ defineRule({
   fromTraffic: { "applied twice": asDetectedInService },
 });
 
-const addition = /(?<![#:\w])(ADD\s|list_append\s*\()|[+-]/i;
-
 /** `header` has the request's idempotency key. */
 function advise(write: NamedCall, header: string | undefined): Advice {
   const rewriteFix =
@@ -41,10 +40,6 @@ function additionFix(write: NamedCall | undefined, header: string | undefined): 
   return isTransaction
     ? `${repeatedRequestFix(header)} That item also protects a retry of your own.`
     : `${retriedUpdateFix} ${repeatedRequestFix(header)}`;
-}
-
-function isAddition({ parts }: NamedCall): boolean {
-  return parts.some(({ members }) => addition.test(String(members["UpdateExpression"] ?? "")));
 }
 
 function changesItemAgain(compared: ComparedSample): SampleDiagnosis | undefined {

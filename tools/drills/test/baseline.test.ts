@@ -111,6 +111,29 @@ test("a check names the measures that changed, and a cost or a narrow gap is no 
   assert.equal(check(costing(900), costing(100)).result, "passed");
 });
 
+test("runs that are worse than those of a regression are a regression too, however much they vary", () => {
+  const failing = (...all: readonly number[]) => runsOf(all.map((failedPercent) => ({ failedPercent })));
+  for (const runs of [failing(5, 5, 5), failing(5, 30, 100), failing(5, 5, 100)]) {
+    assert.equal(check(runs, failing(0.2, 0, 0.4)).result, "failed");
+  }
+  for (const runs of [p99(2_400, 2_500, 2_600), p99(2_400, 2_500, 60_000)]) {
+    assert.equal(check(runs, p99(1_000, 1_100, 1_200)).result, "failed");
+  }
+});
+
+test("an outside fault in one run of either night does not hide a regression", () => {
+  const verdict = verdictOf(lostUpdate);
+  const outside = { ...verdict.faults[0]!, fault: "node-1 crashed", outside: {} as never };
+  const { conditions } = summarizeRun({ ...verdict, faults: [...verdict.faults, outside] });
+  assert.notEqual(conditions.faults, sample.conditions.faults);
+  const disturbed = (runs: readonly RunSummary[]) => runs.with(0, { ...runs[0]!, conditions });
+  const [fast, slow] = [p99(1_000, 1_100, 1_200), p99(2_400, 2_500, 2_600)];
+  for (const { result, actual } of [check(disturbed(slow), fast), check(slow, disturbed(fast))]) {
+    assert.equal(result, "failed");
+    assert.match(actual, /The runs had different outside faults\.$/);
+  }
+});
+
 test("a check that could not have failed does not pass", () => {
   const three = p99(1_000, 1_100, 1_200);
   const changed = (member: string) =>

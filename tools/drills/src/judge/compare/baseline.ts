@@ -2,10 +2,11 @@
 // comparison, with its wider gaps, in what users saw or in a result of the calls. Costs do not count, because a faster
 // application also consumes more. The check passes only if it could have failed.
 import { countText, listText } from "@azimuth/foundation/text/words.ts";
-import { differenceTest, isWidelyBelow, runsMin } from "@azimuth/runs/sweep/differences.ts";
+import type { MeasureName } from "@azimuth/runs/measures/all-measures.ts";
+import { differenceTest, isWidelyBelow, runsMin, type Sample } from "@azimuth/runs/sweep/differences.ts";
 import { overloadNoteStart } from "../../measure/overload.ts";
 import { rankedNames, ranking, type RankedName } from "./ranking.ts";
-import { differingConditions, type RunSummary } from "./run-summary.ts";
+import { differingConditions, withoutOutsideFaults, type RunSummary } from "./run-summary.ts";
 import { measuredRuns, rangeOfSample, rangeText, sampleOfRuns, type VariantRuns } from "./variant-runs.ts";
 
 export interface BaselineCheck {
@@ -27,7 +28,9 @@ const checkedNames = rankedNames.filter((name) => ["users", "result"].includes(r
 /** `candidates` are the baseline's series of the same name. Several drills can share one. */
 export function checkBaseline(own: VariantRuns, candidates: readonly VariantRuns[]): BaselineCheck {
   const runs = measuredRuns(own);
-  const differences = (other: VariantRuns) => differingConditions([...runs, ...measuredRuns(other)]);
+  // A crash or an overload in one run is no change of the drill, and must not disable the check.
+  const differences = (other: VariantRuns) =>
+    differingConditions([...runs, ...measuredRuns(other)].map(withoutOutsideFaults));
   const [baseline] = candidates.toSorted((one, other) => differences(one).length - differences(other).length);
   const conclude = (result: BaselineCheck["result"], ...sentences: readonly string[]): BaselineCheck => ({
     variant: own.name,
@@ -62,6 +65,7 @@ export function checkBaseline(own: VariantRuns, candidates: readonly VariantRuns
     `The check compared ${countText(compared, "measure")} of ${runs.length} runs with ${earlier.length} of the ` +
       "baseline.",
     ...overloadText(runs, earlier),
+    ...(differingConditions([...runs, ...earlier]).length > 0 ? ["The runs had different outside faults."] : []),
   );
 }
 
@@ -76,12 +80,23 @@ function changeOf(name: RankedName, earlier: readonly RunSummary[], runs: readon
   }
   const isBelow = differenceTest(measure, [before, after]);
   if (isWidelyBelow(measure, before, after)) {
-    return { kind: isBelow(before, after) ? "worse" : "maybe worse", text };
+    return { kind: isBelow(before, after) || isBestRunWorse(measure, before, after) ? "worse" : "maybe worse", text };
   }
   if (isWidelyBelow(measure, after, before) && isBelow(after, before)) return { kind: "better", text };
   // The true value of a lower bound may be any higher one.
   const isOpen = after.isLowerBound || isWidelyBelow(measure, { ...before, isLowerBound: false }, after);
   return { kind: isOpen ? "unmeasured" : "same", text };
+}
+
+/** A run with far more damage than the others makes them vary, which must not turn a regression into chance. */
+function isBestRunWorse(measure: MeasureName, before: Sample, after: Sample): boolean {
+  const levelled = (sample: Sample, choose: (...values: number[]) => number): Sample => {
+    const value = choose(...sample.runs.map((run) => run.value));
+    return { ...sample, runs: sample.runs.map((run) => ({ ...run, value })) };
+  };
+  const best = levelled(after, Math.min);
+  const isApart = isWidelyBelow(measure, levelled(before, Math.max), best);
+  return isApart && differenceTest(measure, [before, best])(before, best);
 }
 
 function fewRunsText(side: string, runs: readonly RunSummary[]): string {

@@ -76,6 +76,13 @@ export function differingConditions(runs: readonly RunSummary[]): readonly Condi
   return conditions.filter((name) => new Set(runs.flatMap((run) => run.conditions[name] ?? [])).size > 1);
 }
 
+/** Returns the run with only the faults of its steps among its conditions. */
+export function withoutOutsideFaults(run: RunSummary): RunSummary {
+  // The outside faults are a list of texts at the end (conditionsOf).
+  const faults = run.conditions.faults.replace(/,\[(?:"(?:[^"\\]|\\.)*",?)+\]\]$/, ",[]]");
+  return { ...run, conditions: { ...run.conditions, faults } };
+}
+
 function sampleNotes({ faults, stats }: DrillVerdict): readonly string[] {
   const { calls } = faults.length > 0 ? stats.during : stats.before;
   return calls < latencyCallsMin ? [`The latency is that of fewer than ${latencyCallsMin} calls.`] : [];

@@ -96,9 +96,9 @@ export function hasGoneBack(whole: Piece, periods: readonly Timed[], holds: (pie
     // An item whose first state is unknown has gone back only if it is absent.
     const first = initial.map((image) => image ?? null);
     return writes
-      .map((_, kept) => writes.slice(0, kept))
+      .map((_, kept) => kept)
       .slice(-lostWritesMax)
-      .some((kept) => holds({ items, initial: first, history: [...kept, ...later] }));
+      .some((kept) => holds({ items, initial: first, history: [...writes.slice(0, kept), ...later] }));
   });
 }
 

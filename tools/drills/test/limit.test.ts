@@ -83,7 +83,7 @@ test("a service of known capacity gets the limit of its two remaining zones", as
       rate,
       await runVirtual(
         `name: x\nservice: { run: app }\ntraffic: { rate: ${rate}, requests: [GET /] }\nsteady: 2s\nrecovery: 3s\n` +
-          "steps: [{ fault: kill, target: az-2, for: 20s }]\nassertions: [user latency: p99 1s]",
+          "steps: [{ fault: kill, target: az-2, for: 20s }]\nassertions: [user latency: p99 1s, user errors: 50%]",
         ({ now, sleep, call }) => {
           let freeAt = 0;
           return async ({ path }) =>

@@ -83,6 +83,19 @@ test("requests that time out count for the users' latency, unless the drill limi
   assert.deepEqual(limited.failures, []);
 });
 
+test("a service's quick errors meet a limit on the users' latency only if the drill limits failures", async () => {
+  const resultOf = async (more: string) => {
+    const verdict = await runVirtual(
+      drill(outage, `recovery: 3s\nassertions: [user latency: p99 5s, ${more}]`),
+      shop(),
+    );
+    return [verdict.outcome, verdict.assertions.find(({ kind }) => kind === "userLatency")?.result];
+  };
+  assert.deepEqual(await resultOf("user timeouts: 1%"), ["none", "untested"]);
+  assert.deepEqual(await resultOf("user outage: 5s"), ["passed", "passed"]);
+  assert.deepEqual(await resultOf("userFailedPercent: 40%"), ["passed", "passed"]);
+});
+
 test("a killed instance stays in rotation as long as a silent one, at any phase of its health checks", async () => {
   // It needs no database, so it serves its users until its process ends. In every other second its checks are slow.
   const cached: Model =

@@ -75,7 +75,7 @@ export function judgeUsers(given: UsersInput): UsersJudgment {
   const checkedInstances = listCheckedInstances(input);
   const evidence = {
     ...users,
-    assertions: drill.assertions.filter(isUserAssertion),
+    assertions: drill.assertions,
     requests,
     times,
     hasFaults,

@@ -16,13 +16,13 @@ import { countsOf } from "../measure/users/measure-users.ts";
 import { measureUserOutages } from "../measure/users/user-outage.ts";
 import { measureRecovery } from "../measure/users/user-recovery.ts";
 import type { UserOutage, UsersSummary } from "../measure/users/users-summary.ts";
-import type { Assertion, UserAssertion } from "../spec/drill.ts";
+import { isUserAssertion, type Assertion, type UserAssertion } from "../spec/drill.ts";
 import { quietMs, routeCountMin } from "../spec/thresholds.ts";
 import { countExposed, percentText, resultOfShare } from "./exposure.ts";
 
 export interface UserEvidence extends Pick<UsersSummary, "findings" | "checks" | "zones"> {
-  /** The drill's assertions about users. */
-  readonly assertions: readonly UserAssertion[];
+  /** All assertions of the drill. */
+  readonly assertions: readonly Assertion[];
   /** The requests that count. */
   readonly requests: readonly UserRequest[];
   readonly periods: readonly InstancePeriod[];
@@ -130,22 +130,36 @@ function check(assertion: UserAssertion, evidence: UserEvidence): AssertionResul
 
 /**
  * A slow request must not leave the percentile by failing too. One that the service has not answered is left to the
- * drill's limit on failures, if there is one, because every loss of an instance causes some.
+ * drill's limit on failures, if there is one, because every loss of an instance causes some. The service's quick errors
+ * are worse than slow responses, so they meet the limit only if another assertion judges them.
  */
 function checkLatency(
   { percentile, msMax, route }: Extract<UserAssertion, { readonly kind: "userLatency" }>,
   evidence: UserEvidence,
 ): AssertionResult {
   const name = `users' p${percentile} latency is at most ${durationText(msMax)}`;
-  const limitsFailures = evidence.assertions.some(
-    (each) => /^user(Errors|Timeouts|Outage)$/.test(each.kind) && (each.route ?? route) === route,
+  const limits = evidence.assertions.flatMap((each): string[] =>
+    each.kind === "measure"
+      ? [each.measure]
+      : isUserAssertion(each) && (each.route ?? route) === route
+        ? [each.kind]
+        : [],
   );
+  const limitsErrors = ["userErrors", "userOutage", "userFailedPercent", "userOutageMs"].some((each) =>
+    limits.includes(each),
+  );
+  const limitsFailures = limitsErrors || limits.includes("userTimeouts");
   const served = evidence.requests.filter(({ failure }) => failure === null);
   const late = evidence.requests.filter(
     (request) => request.failure !== null && durationOf(request) > msMax && (isOwnError(request) || !limitsFailures),
   );
   const ms = percentileOf([...served, ...late].map(durationOf), percentile);
   if (ms === undefined) return untested(name, "no request succeeded");
+  const quick = evidence.requests.filter((request) => isOwnError(request) && durationOf(request) <= msMax);
+  const worst = percentileOf([...[...served, ...late].map(durationOf), ...quick.map(() => Infinity)], percentile) ?? 0;
+  if (ms <= msMax && worst > msMax && !limitsErrors) {
+    return untested(name, 'only quick errors kept the latency that low, and no "user errors" limits them');
+  }
   const included = ms > msMax && late.length > 0 ? `, including ${countText(late.length, "failed request")}` : "";
   return resultOfShare(name, ms <= msMax, durationText(ms) + included, {
     exposed: countExposed(served, "successful request", evidence),

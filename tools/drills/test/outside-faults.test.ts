@@ -26,6 +26,8 @@ interface Scenario {
   readonly attemptsMax?: number;
   /** The period in which the endpoint is down too. */
   readonly endpointDown?: readonly [from: number, to: number];
+  /** What the routers record for a failed request, instead of a 500. */
+  readonly failure?: Pick<RequestRecord, "status" | "error">;
   readonly drill?: Partial<Drill>;
   readonly options?: DrillOptions;
 }
@@ -109,7 +111,8 @@ async function run(scenario: Scenario) {
           .filter((number) => number > (after[router] ?? 0) && (!isNew || number * 100 > to))
           .filter((number) => !isStuck || number * 100 < from || number * 100 > to)
           .filter((number) => number * 100 < closed || number * 100 > opened)
-          .map((number) => ({ ...requestOf(number, failsAt), attemptsMax }));
+          .map((number) => ({ ...requestOf(number, failsAt), attemptsMax }))
+          .map((record) => (record.status === 500 ? { ...record, ...scenario.failure } : record));
         return [{ router, run: isNew ? "2" : "1", detail: "full", now: start + clock.now(), missed: 0, requests }];
       }),
   };
@@ -158,6 +161,16 @@ test("an outside fault gets its errors and its recovery time, for which the dril
     text,
     /node-2 was shut down \(not injected\): ended with a restart after 5 s; \d+ requests were exposed to it; 10 calls failed/,
   );
+});
+
+test("connections that close while nodes are down are no timeouts, because a load balancer may close them", async () => {
+  const failure = { status: 0, error: "ClientDisconnected" };
+  const timeoutsAt = async (at: number) => {
+    const failsAt = (ms: number) => ms > at && ms < at + 200;
+    const { resilience } = await run({ down: ["node-2", "node-3"], from: 3_000, to: 5_000, failsAt, failure });
+    return resilience.timedOut?.requests ?? 0;
+  };
+  assert.deepEqual([await timeoutsAt(4_000), await timeoutsAt(7_000)], [0, 2]);
 });
 
 test("the writes of a router that never returns make no read look wrong, and the verdict says what is missing", async () => {

@@ -1,5 +1,6 @@
 // Selects the application's calls that count in a drill, and measures them: their statistics, their resilience, and
 // what the routers' logs lack. It is a pure function.
+import { isOutage } from "@azimuth/faults/fault-properties.ts";
 import { injectedEffect } from "@azimuth/faults/legacy-names.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { Timed } from "../evidence/drill-times.ts";
@@ -62,10 +63,18 @@ export function measureCalls(run: History, tolerate: Tolerate) {
   return { witnesses, calls, unanswered, stats, resilience, lost, unserved, unrecorded, regional, regionOutages };
 }
 
-/** Returns the periods in which a router may have failed the health checks of its load balancer. */
-function routerFaultsOf({ faults }: History, routers: readonly string[]): readonly Timed[] {
+/**
+ * Returns the periods in which a router may have failed the health checks of its load balancer. A region with
+ * several routers has one, and they also fail its checks while they reach too few nodes.
+ */
+function routerFaultsOf({ faults, log, layout }: History, routers: readonly string[]): readonly Timed[] {
+  const known = new Set([...routers, ...log.requests.flatMap(({ router }) => router ?? [])]);
+  const hasBalancer = known.size > Math.max(1, layout.regions.length);
   return faults
-    .filter(({ outside, processes }) => outside !== undefined && processes.some((name) => routers.includes(name)))
+    .filter(
+      ({ spec, outside, processes }) =>
+        (outside !== undefined && processes.some((name) => routers.includes(name))) || (hasBalancer && isOutage(spec)),
+    )
     .map(({ began, until }) => ({ began, ended: until }));
 }
 

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { findingsOf } from "@azimuth/console/verdict-findings.ts";
+import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import { oneRun, resultOf } from "@azimuth/runs/measures/checked-assertion.ts";
 import type { AssertionResult } from "../src/evidence/assertion-result.ts";
 import type { History } from "../src/evidence/history.ts";
@@ -27,8 +28,12 @@ const style = { colour: false };
 const passing = async () => (await readCase("retry-loop"))[0] as History;
 
 /** Returns `count` calls, 10 ms apart, of which the last `exposed` come after the first fault began. */
-function evidenceOf(count: number, exposed: number, failed = 0) {
-  const error = { status: 500, error: "InternalServerError" };
+function evidenceOf(
+  count: number,
+  exposed: number,
+  failed = 0,
+  error: Partial<RequestRecord> = { status: 500, error: "InternalServerError" },
+) {
   const calls = callsOf(
     Array.from({ length: count }, (_, at) => request(10 * at, "PutItem", put(at), at < failed ? error : {})),
   );
@@ -63,6 +68,27 @@ test("a share or a percentile passes only if the calls since the first fault cou
       [11, 11],
     ],
   );
+});
+
+test("calls that a fault denies have failed, and are an outage", () => {
+  const denied = { status: 400, error: "AccessDeniedException", disturbance: "AccessDeniedException" } as const;
+  const evidence = evidenceOf(400, 400, 300, denied);
+  const { result, actual } = checkFailedShare(0, evidence);
+  assert.deepEqual([result, actual], ["failed", "75%"]);
+  assert.equal(Math.round((evidence.stats.outages[0]?.ms ?? 0) / 1_000), 3);
+});
+
+test("calls that are rejected before they reach an item are no evidence that calls succeed", () => {
+  for (const error of ["ValidationException", "ResourceNotFoundException", "AccessDeniedException"]) {
+    const results = [100, 90].map((rejected) =>
+      checkFailedShare(0, evidenceOf(100, 50, rejected, { status: 400, error })),
+    );
+    assert.deepEqual(
+      results.map((each) => (each.result === "passed" ? each.evidence.count : each.result)),
+      ["untested", 10],
+      error,
+    );
+  }
 });
 
 test("a share of failed calls is never rounded to 0%", () => {

@@ -4,7 +4,7 @@ import { quickFailuresText } from "@azimuth/runs/measures/bound-doubts.ts";
 import { untested } from "@azimuth/runs/measures/checked-assertion.ts";
 import { percentileOf } from "@azimuth/runs/measures/percentile.ts";
 import type { AssertionResult } from "../evidence/assertion-result.ts";
-import type { Call } from "../evidence/traffic/calls.ts";
+import { wasRejectedEarly, type Call } from "../evidence/traffic/calls.ts";
 import type { CallStats } from "../measure/calls/call-stats.ts";
 import type { Assertion } from "../spec/drill.ts";
 import { countExposed, percentText, resultOfShare, type FaultPeriod } from "./exposure.ts";
@@ -22,7 +22,12 @@ export function checkFailedShare(percentMax: number, evidence: CallEvidence): As
   const { stats } = evidence;
   if (stats.calls === 0) return untested(name, noCalls);
   const percent = (100 * stats.failed) / stats.calls;
-  const exposed = countExposed(measuredCalls(evidence), "call", evidence);
+  const calls = measuredCalls(evidence);
+  const valid = calls.filter(({ outcome, attempts }) => outcome === "failed" || !attempts.some(wasRejectedEarly));
+  const exposed = countExposed(valid, "call", evidence);
+  if (percent <= percentMax && exposed.count === 0 && countExposed(calls, "call", evidence).count > 0) {
+    return untested(name, "every call that could have failed was invalid, was denied, or named a missing table");
+  }
   const actual = percentText(percent);
   return resultOfShare(name, percent <= percentMax, actual, { exposed, total: stats.calls, percentMax });
 }

@@ -12,7 +12,7 @@ import { isRegionName } from "@azimuth/regions/region-names.ts";
 import { requestKindOf } from "@azimuth/runs/record/recorded-request.ts";
 import { namesProgram } from "@azimuth/zonal-service/instances/placement.ts";
 import type { LoggedFault } from "../evidence/logged-fault.ts";
-import type { Call } from "../evidence/traffic/calls.ts";
+import { wasRejectedEarly, type Call } from "../evidence/traffic/calls.ts";
 import { tableKey } from "../evidence/traffic/table-definitions.ts";
 import { isCatalogFault } from "../spec/drill.ts";
 import { beforeFaultMs } from "../spec/thresholds.ts";
@@ -27,9 +27,6 @@ export interface EffectEvidence {
   /** In a scenario of `drill all`, a strongly consistent read has withstood stale reads, and so has tested them. */
   readonly isScenario?: boolean | undefined;
 }
-
-/** The errors of a request that has neither read nor written an item. */
-const earlyRejection = /^(Validation|ResourceNotFound|AccessDenied)Exception$/;
 
 export function countTouched(fault: LoggedFault, evidence: EffectEvidence): number {
   return findTouched(fault, evidence).length;
@@ -78,7 +75,7 @@ function selectAffected(
   const matching = candidates.filter((request) =>
     mayAffect(fault, { ...outlineOf(request), ...(isScenario === true && { isConsistent: false }) }),
   );
-  const onItems = matching.filter(({ error }) => !earlyRejection.test(error ?? ""));
+  const onItems = matching.filter((request) => !wasRejectedEarly(request));
   const filter = fault as KeyFilter;
   const matchesKeys = (request: RequestRecord): boolean => !namesKeys(filter) || hasKey(filter, request, tables);
   switch (affects) {
@@ -123,8 +120,8 @@ function outlineOf({ operation, tables, input = "" }: RequestRecord): RequestOut
 function afterWrites(requests: readonly RequestRecord[]): (request: RequestRecord) => boolean {
   const firstByTable = new Map<string, number>();
   for (const request of requests) {
-    const { tables, began, error } = request;
-    if (outlineOf(request).kind !== "write" || earlyRejection.test(error ?? "")) continue;
+    const { tables, began } = request;
+    if (outlineOf(request).kind !== "write" || wasRejectedEarly(request)) continue;
     for (const name of tables) firstByTable.set(name, Math.min(began, firstByTable.get(name) ?? Infinity));
   }
   return ({ tables, ended }) => tables.some((name) => ended >= (firstByTable.get(name) ?? Infinity));

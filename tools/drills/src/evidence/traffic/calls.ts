@@ -1,5 +1,6 @@
 // Combines recorded requests into the calls that an application made. An SDK may send one call several times, and the
 // router records each attempt as a request of its own; but the application sees only the end of the last attempt.
+import { injectedEffect } from "@azimuth/faults/legacy-names.ts";
 import { checkerName, controlAgent, type RequestRecord } from "@azimuth/operator/request-record.ts";
 import { replicatedWriteConflict } from "@azimuth/operator/signed-client.ts";
 
@@ -14,8 +15,8 @@ export interface Call {
   readonly began: number;
   readonly ended: number;
   /**
-   * "failed" if the last attempt got no response or an error that SDKs retry. Any other client error, such as a failed
-   * condition, counts as "completed".
+   * "failed" if the last attempt got no response, an error that SDKs retry, or an injected denial. Any other client
+   * error, such as a failed condition, counts as "completed".
    */
   readonly outcome: "completed" | "failed";
 }
@@ -46,7 +47,7 @@ function callOf(requests: readonly RequestRecord[]): Call {
     began: Math.min(...attempts.map(({ began }) => began)),
     // A router that was frozen ends an earlier attempt long after the SDK has given it up.
     ended: isFailure(last) ? Math.max(...attempts.map(({ ended }) => ended)) : last.ended,
-    outcome: isFailure(last) ? "failed" : "completed",
+    outcome: hasFailed(last) ? "failed" : "completed",
   };
 }
 
@@ -58,6 +59,16 @@ export function wasRetried({ attempts }: Call): boolean {
 /** Whether an SDK would retry after this result. */
 export function isFailure({ status, error }: RequestRecord): boolean {
   return status === 0 || status >= 500 || isThrottled(error) || error === replicatedWriteConflict;
+}
+
+/** Also counts an injected denial, which no SDK retries. */
+export function hasFailed(record: RequestRecord): boolean {
+  return isFailure(record) || injectedEffect(record) === "AccessDeniedException";
+}
+
+/** Whether the request was rejected before it had read or written an item. */
+export function wasRejectedEarly({ error }: RequestRecord): boolean {
+  return /^(Validation|ResourceNotFound|AccessDenied)Exception$/.test(error ?? "");
 }
 
 export function isThrottled(error: string | null): boolean {

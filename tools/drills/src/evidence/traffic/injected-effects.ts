@@ -1,7 +1,6 @@
 // Tells from a recorded request whether an injected fault let it be executed.
 import { injectedEffect } from "@azimuth/faults/legacy-names.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
-import { isFailure } from "./calls.ts";
 
 /** Whether a fault kept the response from the client after the request had been executed. */
 export function wasResponseLost(request: RequestRecord): boolean {
@@ -18,9 +17,4 @@ export function wasStoppedAtEndpoint(request: RequestRecord): boolean {
 /** Whether a fault held the response back after the request had been executed. */
 export function isLate(request: RequestRecord): boolean {
   return ["late", "stall", "trickle"].includes(injectedEffect(request) ?? "");
-}
-
-/** Also counts an injected denial, which no SDK retries. */
-export function hasFailed(record: RequestRecord): boolean {
-  return isFailure(record) || injectedEffect(record) === "AccessDeniedException";
 }

@@ -6,7 +6,7 @@ import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import { findUnavailableKeys, type KeyAttempt, type KeyOutage } from "@azimuth/runs/measures/unavailable-keys.ts";
 import { parseJson } from "@azimuth/zonal-service/traffic/json.ts";
 import type { Timed } from "../../evidence/drill-times.ts";
-import { isFailure, type Call } from "../../evidence/traffic/calls.ts";
+import { hasFailed, type Call } from "../../evidence/traffic/calls.ts";
 import { middleOf, overlap } from "./outage-periods.ts";
 import { accessKinds, isPartial, kindOf, type AccessKind } from "./table-accesses.ts";
 
@@ -42,7 +42,7 @@ export function findKeysOutages(
 ): KeysOutages {
   const whole = calls.flatMap(({ attempts }) => {
     // The table has served a call even if its client missed the response and retried.
-    const served = attempts.findIndex((attempt) => !isFailure(attempt));
+    const served = attempts.findIndex((attempt) => !hasFailed(attempt));
     const kind = kindOf(attempts[0] as RequestRecord);
     return kind === undefined
       ? []
@@ -82,7 +82,7 @@ function attemptsOf(table: string, record: RequestRecord, kind: AccessKind): rea
   );
   const attemptOf = (hasSucceeded: boolean, own: KeyAttempt["keys"]): readonly Attempt[] =>
     own.length === 0 ? [] : [{ kind, operation, began, ended, hasSucceeded, keys: distinct(own) }];
-  if (!isPartial(record)) return attemptOf(!isFailure(record), keys);
+  if (!isPartial(record)) return attemptOf(!hasFailed(record), keys);
   const isLeft = unprocessedTestOf(record, name, Object.keys(attributesOf(keys[0]?.key ?? "")));
   const { left = [], served = [] } = Object.groupBy(keys, ({ key, at }) => (isLeft(key, at) ? "left" : "served"));
   return [...attemptOf(false, left), ...attemptOf(true, served)];

@@ -3,7 +3,7 @@ import { injectedEffect } from "@azimuth/faults/legacy-names.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import { requestKindOf } from "@azimuth/runs/record/recorded-request.ts";
 import type { Timed } from "../../evidence/drill-times.ts";
-import { isFailure, type Call } from "../../evidence/traffic/calls.ts";
+import { hasFailed, type Call } from "../../evidence/traffic/calls.ts";
 import type { Silence } from "../../evidence/traffic/segments.ts";
 import { outageMsMin } from "../../spec/thresholds.ts";
 import { durationOf } from "../raised-latency.ts";
@@ -50,7 +50,7 @@ export function accessesOf(table: string, calls: readonly Call[], unserved: read
 }
 
 export function hasFailedOrWaited(attempt: RequestRecord): boolean {
-  return isFailure(attempt) || durationOf(attempt) >= outageMsMin;
+  return hasFailed(attempt) || durationOf(attempt) >= outageMsMin;
 }
 
 /** Whether it is a batch that has succeeded only in part. */
@@ -60,7 +60,7 @@ export function isPartial({ operation, output = "" }: RequestRecord): boolean {
 
 function accessOf(table: string, call: Call): Access {
   // The table has served a call even if its client missed the response and retried.
-  const position = call.attempts.findIndex((attempt) => !isFailure(attempt));
+  const position = call.attempts.findIndex((attempt) => !hasFailed(attempt));
   const hasSucceeded = position >= 0;
   const attempts = hasSucceeded ? call.attempts.slice(0, position + 1) : call.attempts;
   const last = attempts.at(-1) as RequestRecord;

@@ -7,7 +7,8 @@ import type { InstancePeriod, InstanceState, RelayedCall, ServiceCall } from "@a
 import { isInstanceName, serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
 import type { Timed } from "../../evidence/drill-times.ts";
 import type { LoggedFault } from "../../evidence/logged-fault.ts";
-import { hasFailed, wasResponseLost } from "../../evidence/traffic/injected-effects.ts";
+import { hasFailed } from "../../evidence/traffic/calls.ts";
+import { wasResponseLost } from "../../evidence/traffic/injected-effects.ts";
 import { writing } from "../../evidence/traffic/traffic.ts";
 import { aftermathMs, slowMs } from "../../spec/thresholds.ts";
 import { durationOf } from "../raised-latency.ts";

@@ -6,8 +6,7 @@ import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { SourceLine } from "@azimuth/problems/problem.ts";
 import type { RelayedCall, UserRequest } from "@azimuth/zonal-service/evidence.ts";
 import { parseJson } from "@azimuth/zonal-service/traffic/json.ts";
-import { callsOf, type Call } from "../../evidence/traffic/calls.ts";
-import { hasFailed } from "../../evidence/traffic/injected-effects.ts";
+import { callsOf, hasFailed, type Call } from "../../evidence/traffic/calls.ts";
 import { CallIndex, instanceOf, overlaps } from "../routes/impairments.ts";
 import { Times } from "./instance-activity.ts";
 

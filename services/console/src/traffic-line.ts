@@ -5,7 +5,7 @@
 // An SDK retries a failed attempt. So a failed attempt counts as a failed call only if no retry has followed within a
 // few seconds. If a retry arrives, even later, the attempt counts as retried. So it does if its record is read after
 // that of its retry, which another router has served.
-import { hasFailed } from "@azimuth/drills/evidence/traffic/injected-effects.ts";
+import { hasFailed } from "@azimuth/drills/evidence/traffic/calls.ts";
 import { estimateClockOffset } from "@azimuth/drills/evidence/traffic/router-clock.ts";
 import { isFailure } from "@azimuth/drills/evidence/traffic/calls.ts";
 import type { UnansweredCall } from "@azimuth/runs/loads/service-client.ts";

@@ -2,7 +2,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { findingsOf } from "@azimuth/console/verdict-findings.ts";
-import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import { oneRun, resultOf } from "@azimuth/runs/measures/checked-assertion.ts";
 import type { AssertionResult } from "../src/evidence/assertion-result.ts";
 import type { History } from "../src/evidence/history.ts";
@@ -32,7 +31,7 @@ function evidenceOf(
   count: number,
   exposed: number,
   failed = 0,
-  error: Partial<RequestRecord> = { status: 500, error: "InternalServerError" },
+  error: Parameters<typeof request>[3] = { status: 500, error: "InternalServerError" },
 ) {
   const calls = callsOf(
     Array.from({ length: count }, (_, at) => request(10 * at, "PutItem", put(at), at < failed ? error : {})),

@@ -78,6 +78,11 @@ async function run(scenario: Scenario) {
     listFaults: async () => [],
     listEndedFaults: async () => [],
     keepRequests: async () => [],
+    regions: {
+      layout: async () => ({ regions: [], routers: ["router-1", "router-2"] }),
+      readArrivals: async () => [],
+      readBacklogs: async () => [],
+    },
     // The console's clock is an hour ahead.
     async listOutsideFaults() {
       const [zero, hasRestarted] = [clock.wallNow() - clock.now() + 3_600_000, clock.now() >= to];

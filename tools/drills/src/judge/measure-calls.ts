@@ -67,9 +67,8 @@ export function measureCalls(run: History, tolerate: Tolerate) {
  * Returns the periods in which a router may have failed the health checks of its load balancer. A region with
  * several routers has one, and they also fail its checks while they reach too few nodes.
  */
-function routerFaultsOf({ faults, log, layout }: History, routers: readonly string[]): readonly Timed[] {
-  const known = new Set([...routers, ...log.requests.flatMap(({ router }) => router ?? [])]);
-  const hasBalancer = known.size > Math.max(1, layout.regions.length);
+function routerFaultsOf({ faults, layout }: History, routers: readonly string[]): readonly Timed[] {
+  const hasBalancer = layout.routers.length > Math.max(1, layout.regions.length);
   return faults
     .filter(
       ({ spec, outside, processes }) =>

@@ -5,9 +5,8 @@
 // An SDK retries a failed attempt. So a failed attempt counts as a failed call only if no retry has followed within a
 // few seconds. If a retry arrives, even later, the attempt counts as retried. So it does if its record is read after
 // that of its retry, which another router has served.
-import { hasFailed } from "@azimuth/drills/evidence/traffic/calls.ts";
+import { hasFailed, isFailure } from "@azimuth/drills/evidence/traffic/calls.ts";
 import { estimateClockOffset } from "@azimuth/drills/evidence/traffic/router-clock.ts";
-import { isFailure } from "@azimuth/drills/evidence/traffic/calls.ts";
 import type { UnansweredCall } from "@azimuth/runs/loads/service-client.ts";
 import { percentileOf } from "@azimuth/runs/measures/percentile.ts";
 import { recentSeconds, type RecentTraffic } from "@azimuth/operator/availability/assess-availability.ts";

@@ -124,7 +124,6 @@ export const areas: Readonly<Record<AreaName, Area>> = {
       "test/compose/check-experiments.ts",
       "test/compose/project/",
       ...folders("test/upgrade", "d0f350f3", "7367380e", "00d26476"),
-      "packages/cli/test/nightly-files.",
       "packages/cli/test/readme-drill.",
       "services/console/test/drills-page.",
     ],

@@ -8,15 +8,15 @@ import { compareVariants, type Comparison } from "@azimuth/drills/judge/compare/
 import { summarizeRun } from "@azimuth/drills/judge/compare/run-summary.ts";
 import type { DrillVerdict } from "@azimuth/drills/judge/drill-verdict.ts";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
-import { lostUpdate, verdictOf } from "../../../tools/drills/test/sample-verdict.ts";
-import type { CommandContext } from "../src/context.ts";
-import { recoveryWatch } from "../src/drills/jobs/cluster-recovery.ts";
-import { compareReports } from "../src/drills/compare/compare-reports.ts";
-import { drillsNamed } from "../src/drills/jobs/drill-folders.ts";
-import { earlierReportsMax } from "../src/drills/earlier-reports.ts";
-import { keepEarlierReports, takeReports, writeFiles, writeReports } from "../src/drills/report-files.ts";
-import { seriesIn } from "../src/drills/compare/saved-runs.ts";
-import { findInvocation } from "../src/invocation.ts";
+import { lostUpdate, verdictOf } from "../../tools/drills/test/sample-verdict.ts";
+import type { CommandContext } from "@azimuth/cli/context.ts";
+import { recoveryWatch } from "@azimuth/cli/drills/jobs/cluster-recovery.ts";
+import { compareReports } from "@azimuth/cli/drills/compare/compare-reports.ts";
+import { drillsNamed } from "@azimuth/cli/drills/jobs/drill-folders.ts";
+import { earlierReportsMax } from "@azimuth/cli/drills/earlier-reports.ts";
+import { keepEarlierReports, takeReports, writeFiles, writeReports } from "@azimuth/cli/drills/report-files.ts";
+import { seriesIn } from "@azimuth/cli/drills/compare/saved-runs.ts";
+import { findInvocation } from "@azimuth/cli/invocation.ts";
 
 function openFolder(own: TestContext) {
   const folder = fs.mkdtempSync(join(tmpdir(), "azimuth-nightly-"));
@@ -140,7 +140,7 @@ test("a baseline has the latest runs of each drill, also in a download, and a da
   for (const seed of [1, 2]) writeReports(context, at(`night/reports/b${seed}`), verdict("b", seed));
   const listed = (path: string) => seriesIn(folder, path).map(({ name, runs }) => `${name} ${runs.length}`);
   assert.deepEqual(listed("night"), ["a 3", "a 3", "b 2"]);
-  assert.match(listed(join(import.meta.dirname, "../../../test/upgrade/683bcd34")).join(), /: .* \d,.*: .* \d/);
+  assert.match(listed(join(import.meta.dirname, "../upgrade/683bcd34")).join(), /: .* \d,.*: .* \d/);
   put("night/reports/a.json", JSON.stringify(JSON.parse(repeated("a")), undefined, 2).slice(0, 500));
   assert.throws(() => listed("night"), /a\.json is damaged: it is not valid JSON\./);
 });

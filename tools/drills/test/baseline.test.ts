@@ -126,9 +126,9 @@ test("an outside fault in one run of either night does not hide a regression", (
   const outside = { ...verdict.faults[0]!, fault: "node-1 crashed", outside: {} as never };
   const { conditions } = summarizeRun({ ...verdict, faults: [...verdict.faults, outside] });
   assert.notEqual(conditions.faults, sample.conditions.faults);
-  const disturbed = (runs: readonly RunSummary[]) => runs.with(0, { ...runs[0]!, conditions });
+  const withCrash = (runs: readonly RunSummary[]) => runs.with(0, { ...runs[0]!, conditions });
   const [fast, slow] = [p99(1_000, 1_100, 1_200), p99(2_400, 2_500, 2_600)];
-  for (const { result, actual } of [check(disturbed(slow), fast), check(slow, disturbed(fast))]) {
+  for (const { result, actual } of [check(withCrash(slow), fast), check(slow, withCrash(fast))]) {
     assert.equal(result, "failed");
     assert.match(actual, /The runs had different outside faults\.$/);
   }
@@ -197,4 +197,15 @@ test("a repeated drill ends with its outcome, and its JUnit file has the asserti
     comparisonJunit(reports[0], [runs]),
     /name="x"><failure message="run 2: 2 s">.*\n.*name="y"><skipped message="run 2: no calls"/,
   );
+});
+
+test("a winner does not hide a regression", () => {
+  const variants = [
+    { name: "a", runs: p99(2_400, 2_450, 2_500) },
+    { name: "b", runs: p99(9_000, 9_100, 9_200) },
+  ];
+  const input = { name: "x", description: "", variants };
+  const baseline = [check(variants[0]!.runs, p99(1_000, 1_050, 1_100))];
+  assert.equal(headlineText(compareVariants(input)), "Winner: a");
+  assert.equal(headlineText(compareVariants({ ...input, baseline })), "FAILED");
 });

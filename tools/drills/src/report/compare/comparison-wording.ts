@@ -12,16 +12,21 @@ export const legend =
 export const outcomeWords = { passed: "passed", failed: "FAILED", none: "no verdict" } as const;
 export const baselineWords = { passed: "no regression", failed: "REGRESSION", untested: "cannot tell" } as const;
 
-/** A drill that is only repeated has no winner to find, so its headline is its outcome. */
-export function headlineText({ winner, variants, outcome }: Comparison): string {
-  if (variants.length < 2) return outcomeWords[outcome];
+/** A drill that is only repeated has no winner to find, and a winner must not hide a regression. */
+function showsOutcome({ variants, baseline = [] }: Comparison): boolean {
+  return variants.length < 2 || baseline.some(({ result }) => result === "failed");
+}
+
+export function headlineText(comparison: Comparison): string {
+  const { winner, variants, outcome } = comparison;
+  if (showsOutcome(comparison)) return outcomeWords[outcome];
   if (winner !== null) return `Winner: ${winner}`;
   return variants.some((variant) => measuredRuns(variant).length < runsMin) ? "Cannot tell" : "No winner";
 }
 
 /** Returns the outcome whose colour the headline has. */
-export function toneOf({ winner, variants, outcome }: Comparison): Comparison["outcome"] {
-  return variants.length < 2 ? outcome : winner === null ? "none" : "passed";
+export function toneOf(comparison: Comparison): Comparison["outcome"] {
+  return showsOutcome(comparison) ? comparison.outcome : comparison.winner === null ? "none" : "passed";
 }
 
 /** Returns a line for each check against a baseline. */

@@ -35,15 +35,8 @@ import type { CommandContext } from "../context.ts";
 import { withRegionsFor } from "../launcher/drill-regions.ts";
 import { textTable } from "../text-table.ts";
 import { findDrill } from "./drill-files.ts";
-import {
-  fileNameOf,
-  keepEarlierReports,
-  reportsFolder,
-  withReports,
-  writeFiles,
-  writeReports,
-} from "./report-files.ts";
-import { inComposeProject, withCommandLine, type RunDrill } from "./run-drill.ts";
+import { keepEarlierReports, withReports, writeFiles, writeReports } from "./report-files.ts";
+import { inComposeProject, reportPathOf, withCommandLine, type RunDrill } from "./run-drill.ts";
 import { runSeries } from "./run-series.ts";
 
 export interface FindLimit extends RunDrill {
@@ -70,7 +63,7 @@ export async function findLimit(context: CommandContext, given: FindLimit): Prom
   if ((drill.load ?? drill.run ?? drill.service) === undefined) {
     throw new CommandError(`The drill ${drill.name} has no traffic: give "service", "load", "run" or -- PROGRAM.`);
   }
-  const wanted = join(reportsFolder(context, command.reports), `${fileNameOf(drill.name)}-limit`);
+  const wanted = `${reportPathOf(context, drill, command)}-limit`;
   return withReports(wanted, { hasRuns: true }, (path) => search(context, command, { drill, varied, path }));
 }
 

@@ -85,7 +85,10 @@ export async function runExperiment(context: CommandContext, command: RunExperim
   const simulation = await planSimulation(spec, command, inputs).catch((error: unknown) => refuse(file, error));
   const { experiment } = simulation;
   const check = command.checks ? checking(file, () => planCheck(spec)) : undefined;
-  const path = join(reportsFolder(context, command.reports), fileNameOf(experiment.name).slice(0, fileNameLengthMax));
+  const path = join(
+    reportsFolder(context, command.reports),
+    fileNameOf(secrets.removeFrom(experiment.name)).slice(0, fileNameLengthMax),
+  );
   reserveReports(path, { hasRuns: check !== undefined });
   const progress = json ? { ...context, print: () => {} } : context;
   const requests = command.requests ? new RequestsFile() : undefined;

@@ -93,10 +93,11 @@ export async function runAndCompare(
   const drills = variantsOf(drill).map((variant) => drillOfVariant(drill, variant));
   const ignored = checkForRealCluster(drills);
   if (ignored !== undefined) context.warn(ignored);
+  const secrets = projectSecrets(context, { drill });
   const variants = variantsOf(drill).map((variant, position): VariantPlan => ({
     name: variant.name,
     drill: drillToRun(drill, variant, command, place.shared !== undefined),
-    folder: `${basename(path)}/${position + 1}-${fileNameOf(variant.name).slice(0, folderNameLengthMax)}`,
+    folder: `${basename(path)}/${position + 1}-${fileNameOf(secrets.removeFrom(variant.name)).slice(0, folderNameLengthMax)}`,
     runs: [],
     checks: [],
   }));

@@ -94,10 +94,11 @@ export async function runAndCompare(
   const ignored = checkForRealCluster(drills);
   if (ignored !== undefined) context.warn(ignored);
   const secrets = projectSecrets(context, { drill });
+  const folderNameOf = (name: string): string => fileNameOf(secrets.removeFrom(name)).slice(0, folderNameLengthMax);
   const variants = variantsOf(drill).map((variant, position): VariantPlan => ({
     name: variant.name,
     drill: drillToRun(drill, variant, command, place.shared !== undefined),
-    folder: `${basename(path)}/${position + 1}-${fileNameOf(secrets.removeFrom(variant.name)).slice(0, folderNameLengthMax)}`,
+    folder: `${basename(path)}/${position + 1}-${folderNameOf(variant.name)}`,
     runs: [],
     checks: [],
   }));

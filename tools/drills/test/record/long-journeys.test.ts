@@ -9,7 +9,7 @@ import { runVirtualScenarios, type Model } from "../virtual-service.ts";
 
 const steps = Array.from(
   { length: 25 },
-  (_, position) => `"${position % 2 === 0 ? "PUT" : "GET"} /${position}/{id}"`,
+  (_, position) => `"${position % 2 === 0 ? "POST" : "GET"} /${position}/{id}"`,
 ).join(", ");
 const fileAt = (rate: number): string =>
   `name: long\nservice: { run: x }\ntraffic: { rate: ${rate}, journeys: [{ steps: [${steps}] }] }`;

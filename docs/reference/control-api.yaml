@@ -944,6 +944,7 @@ components:
                     description: The affected kinds of operation; absent if every call to the table was affected.
                     type: array
                     items: { enum: [write, consistent read, read] }
+                  operation: { type: string, description: Present if only this operation was affected. }
                   keysPercent: { type: number, description: The affected share of the keys in use; absent for all. }
                   hasOnlyWaited: { type: boolean, description: Present if all calls succeeded in the end. }
                   hasMostlyWaited: { type: boolean, description: Present if some calls failed and most succeeded. }

@@ -30,7 +30,8 @@ export function faultsPage(): string {
       target === undefined ? [] : [`Without a target, ${kindList(entries)} affect ${target}.`],
     ),
     "A drill or a simulation has [no verdict](verdicts.md#the-parts-of-a-verdict) unless each of its faults meets a " +
-      "request that it can affect. A fault's `table` and `key` narrow these requests.",
+      "request that it can affect. A fault's `table` and `key` narrow these requests. A fault whose `percent` is " +
+      "0, or whose `ms` is 0 without jitter, affects none, but a sweep or a limit may begin with it.",
     table(["Kind", "Requests that it can affect"], affectedRows()),
     ...[...Map.groupBy(catalogEntries, ({ category }) => category)].flatMap(categoryBlocks),
     ...sharedGroups.flatMap(({ title, parameters }) => [`## ${title}`, ...parameterTables(Object.entries(parameters))]),

@@ -48,6 +48,25 @@ const cases: readonly (readonly [name: string, fields: object, outcome: string, 
     /No step/,
   ],
   ["such a fault beside another", { steps: [{ ...errors, key: "a", optional: true }, errors] }, "passed"],
+  [
+    "one key whose responses are late",
+    { steps: [{ ...errors, effect: "late", ms: 3_500, key: "drill-kv-3", for: "4s" }], assertions: [{ outage: "2s" }] },
+    "failed",
+  ],
+  ["a delay of 0 ms", { steps: [{ fault: "delay", target: "az-1", ms: 0, for: "1s" }] }, "none", noRequest],
+  ["a response that is 0 ms late", { steps: [{ ...errors, effect: "late", ms: 0 }] }, "none", noRequest],
+  [
+    "a sweep that begins at 0",
+    {
+      steps: [
+        { fault: "delay", target: "az-1", ms: 0, for: "1s" },
+        { ...errors, percent: 0 },
+      ],
+      vary: { "steps.0.ms": [0, 5] },
+      repeat: 1,
+    },
+    "passed",
+  ],
   ["a load curve without a fault", { assertions: [{ p99Ms: "1s" }, { errors: "0%" }, { outage: "1s" }] }, "passed"],
   [
     "stalePercent if no read follows a write of its key",

@@ -65,6 +65,17 @@ export function delaysDisk(fault: AnyFault, requests: "reads" | "writes"): boole
   return delays === "disk" && (affects === requests || affects === "all");
 }
 
+/** Returns whether the fault's share, or its time and its jitter, are zero. A ramp only scales them. */
+export function doesNothing(
+  fault: AnyFault & { readonly percent?: number; readonly ms?: number; readonly jitterMs?: number },
+): boolean {
+  const { affects, delays } = propertiesOf(fault);
+  // A fault that gives its requests an error ignores `ms`.
+  const usesTime = affects !== "selected" || delays !== null;
+  const { percent, ms, jitterMs = 0 } = fault;
+  return affects !== undefined && (percent === 0 || (usesTime && ms === 0 && jitterMs === 0));
+}
+
 /** Returns the longest delay that the fault adds, or undefined if it adds none or sets no limit. */
 export function delayMsOf(fault: AnyFault & { readonly ms?: number; readonly jitterMs?: number }): number | undefined {
   const { ms, jitterMs = 0 } = fault;

@@ -119,3 +119,22 @@ test("a busy machine, and not the loss of one node, explains a slow call long af
   for (const { name: kind } of catalogEntries) if (propertiesOf({ kind }).outage) assert.ok(isExcused({ kind }), kind);
   assert.equal(isExcused({ kind: "delay", ms: 2_000 }), false);
 });
+
+test("a fault whose parameters make it do nothing affects no request, with or without a ramp", () => {
+  const all = [...Object.values(requests), request(5, "GetItem", key("a"), serializeEffect("late"))];
+  for (const { name: kind, example, parameters } of catalogEntries) {
+    for (const strength of ["ms", "percent"].filter((name) => parameters[name]?.required)) {
+      const fault = { kind, ...example, rampUpMs: 50 };
+      assert.ok(count(fault, all) > 0, kind);
+      assert.equal(count({ ...fault, [strength]: 0 }, all), 0, kind);
+      assert.equal(countUnanswered(logged({ ...fault, [strength]: 0 }), callsOf(all)), 0, kind);
+    }
+  }
+  const late = { kind: "responses", effect: "late", ms: 0 };
+  const lost = request(5, "GetItem", key("a"), serializeEffect("lost"));
+  assert.deepEqual(
+    [count(late, all), count({ ...late, jitterMs: 5 }, all), count({ ...late, effect: "lost" }, [lost])],
+    [0, 1, 1],
+  );
+  assert.equal(count({ kind: "delay", target: "az-1", ms: 0, jitterMs: 5 }, all), all.length);
+});

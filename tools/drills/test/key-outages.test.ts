@@ -21,6 +21,10 @@ const keyOf = (number: number) => ({ id: { S: `key-${number}` } });
 interface Load {
   readonly everyMs?: number;
   readonly operation?: string;
+  /** It replaces the operation in every fifth call. Only those calls then meet the fault. */
+  readonly rareOperation?: string;
+  /** The calls that meet the fault succeed after this time. */
+  readonly lateMs?: number;
   readonly keysAt: (turn: number) => readonly number[];
   readonly fails: (key: number, at: number) => boolean;
   /** Whether each call writes a new item under its partition key. */
@@ -28,10 +32,14 @@ interface Load {
 }
 
 /** All keys are in one partition. A batch leaves the failing keys unprocessed, and any other call fails as a whole. */
-function traffic({ everyMs = 40, operation = "PutItem", keysAt, fails, appends }: Load): readonly RequestRecord[] {
+function traffic(load: Load): readonly RequestRecord[] {
+  const { everyMs = 40, rareOperation, lateMs, keysAt, fails, appends } = load;
   return Array.from({ length: Math.round(30_000 / everyMs) }, (_, turn) => {
     const [at, keys] = [turn * everyMs, keysAt(turn)];
-    const down = at >= 10_000 && at < 25_000 ? keys.filter((key) => fails(key, at)) : [];
+    const operation = (turn % 5 === 0 ? rareOperation : undefined) ?? load.operation ?? "PutItem";
+    const effect = lateMs === undefined ? failed : { ended: start + at + lateMs, disturbance: "late" };
+    const isFaulty = at >= 10_000 && at < 25_000 && (rareOperation ?? operation) === operation;
+    const down = isFaulty ? keys.filter((key) => fails(key, at)) : [];
     const UnprocessedItems = {
       Things: down.map((key) => ({ PutRequest: { Item: { ...keyOf(key), n: { N: "1" } } } })),
     };
@@ -42,7 +50,8 @@ function traffic({ everyMs = 40, operation = "PutItem", keysAt, fails, appends }
       {
         keys: keys.map((key) => JSON.stringify({ ...(appends && { at: { N: `${turn}` } }), ...keyOf(key) })),
         partitions: keys.map(() => ({ table: "Things", partition: 1 })),
-        ...(down.length > 0 && (operation === "BatchWriteItem" ? { output: { UnprocessedItems } } : failed)),
+        ...(down.length > 0 && (operation === "BatchWriteItem" ? { output: { UnprocessedItems } } : effect)),
+        ...(operation === "Scan" && { keys: [], partitions: [] }),
       },
     );
   });
@@ -131,6 +140,67 @@ test("keys with one or two calls each cannot show an outage, so a fault that sel
   assert.deepEqual(judge(unique).outages, []);
   assert.match(judge(unique, false).text, /^passed/);
   assert.match(judge({ keysAt: (turn) => [turn % 180], fails: (key) => key === 100 }).text, /^untested: .* too few/);
+});
+
+test("a key whose calls all wait has an outage until the first of them succeeds", () => {
+  const lasting = { keysAt: inTurn, fails: (key: number) => key === 3, lateMs: 6_000 };
+  assert.equal(judge(lasting, true).text, "failed: writes to 5% of the keys of the table Things waited for 6 s");
+  assert.match(judge({ ...lasting, lateMs: 3_500 }, true).text, /^passed: 3\.5 s/);
+  const once = { ...lasting, keysAt: (turn: number) => [turn === 300 ? 3 : 4] };
+  assert.match(
+    judge(once, true).text,
+    /^untested: calls to the table Things waited for 6 s, and their keys got too few/,
+  );
+  assert.match(judge(once, false).text, /^passed: 0 ms/);
+});
+
+test("random delays, and slow calls that no fault has delayed, are no outage of a key or an operation", () => {
+  for (let seed = 1; seed <= 5; seed++) {
+    const random = createSeededRandom(seed);
+    for (const keys of [20, 500]) {
+      for (const rate of [0.05, 0.3, 0.6]) {
+        const load = { keysAt: () => [random.integer(keys)], fails: () => random.chance(rate), lateMs: 6_000 };
+        for (const each of [load, { ...load, rareOperation: "DeleteItem" }]) {
+          const { certain, ofOperation } = findKeysOutages("Things", callsOf(traffic(each)), {});
+          assert.deepEqual([certain, ofOperation], [undefined, undefined], `${keys} keys, ${rate}, seed ${seed}`);
+        }
+      }
+    }
+  }
+  const slow = traffic({ operation: "GetItem", rareOperation: "Scan", keysAt: inTurn, fails: () => true, lateMs: 400 });
+  const calls = callsOf(slow.map((each) => ({ ...each, disturbance: null })));
+  assert.deepEqual(computeCallStats(calls, times, [], false).outages, []);
+});
+
+test("one operation that fails or waits while others of its kind succeed is an outage", () => {
+  const all = { keysAt: (turn: number) => [turn], fails: () => true };
+  assert.equal(
+    judge({ ...all, rareOperation: "DeleteItem" }).text,
+    "failed: writes to the table Things with DeleteItem failed for 15 s",
+  );
+  const scans = { ...all, operation: "GetItem", rareOperation: "Scan" };
+  assert.equal(judge(scans).text, "failed: reads of the table Things with Scan failed for 15 s");
+  assert.equal(judge({ ...scans, lateMs: 6_000 }).text, "failed: reads of the table Things with Scan waited for 6 s");
+});
+
+test("random errors of one operation are no outage, also if the retries of a call fail too", () => {
+  for (let seed = 1; seed <= 10; seed++) {
+    const random = createSeededRandom(seed);
+    for (const rate of [0.05, 0.3, 0.6, 0.8]) {
+      const once = traffic({ rareOperation: "DeleteItem", keysAt: (turn) => [turn], fails: () => random.chance(rate) });
+      const retried = once.flatMap((each) =>
+        (each.status === 200 ? [0] : [0, 1, 2]).map((retry) => ({
+          ...each,
+          attempt: retry + 1,
+          began: each.began + 50 * retry,
+          ended: each.ended + 50 * retry,
+        })),
+      );
+      for (const records of [once, retried]) {
+        assert.equal(findKeysOutages("Things", callsOf(records), {}).ofOperation, undefined, `${rate}, seed ${seed}`);
+      }
+    }
+  }
 });
 
 test("the time for keys grows no faster than the calls", () => {

@@ -173,6 +173,31 @@ test("an acknowledged request whose write failed is lost, also if only its respo
   }
 });
 
+test("an explanation that holds for only some of the requests says for how many", () => {
+  const lost = judgeScript((step) => {
+    if (step.n !== 200 && step.n !== 250) step.put("Orders", { id: step.id }, isHit(step) ? { fate: "failed" } : {});
+    step.respond(201);
+  });
+  assert.match(lost.findings[0]?.message ?? "", /^8 of 300 .* each left 1\. 6 of them followed a failed PutItem\.$/);
+  const refused = judgeScript((step) => {
+    step.put("Orders", { id: step.id }, isHit(step) ? { fate: step.n === 70 ? "late" : "lost" } : {});
+    step.respond(isHit(step) ? 409 : 201);
+  });
+  assert.match(refused.findings[0]?.message ?? "", /^6 of 300 .* stored\. 5 of them followed a PutItem whose response/);
+});
+
+test("a later step that sends the value of an earlier one is not said to lack a unique value", () => {
+  const { checks } = judgeScript((step) => {
+    step.put("Orders", { id: step.id });
+    step.respond(201);
+    step.respond(200, "", { line: "DELETE /orders/{id}" });
+  });
+  assert.deepEqual(
+    checks.find(({ route, subject }) => route === "DELETE /orders/{id}" && subject === "items")?.unchecked,
+    ["the requests reuse the values of earlier requests, so their own writes cannot be traced"],
+  );
+});
+
 test("an item that was never written is not taken for one that a later write removed", () => {
   const { findings } = judgeScript((step) => {
     step.put("Orders", { id: `a ${step.id}` });

@@ -323,6 +323,13 @@ test("a fault that affected no request, and a recovery without a fault, are unte
   assert.deepEqual([calm.outcome, ...calm.assertions.map(({ result }) => result)], ["none", "passed", "untested"]);
 });
 
+test("a delay of 0 ms tests nothing, but a sweep may begin with it", async () => {
+  const drill = drillOf({ atMs: 0, fault: { kind: "delay", target: "az-1", ms: 0, forMs: 1_000 } });
+  const [single, ofSweep] = [await cluster().run(drill), await cluster().run({ ...drill, isMeasurement: true })];
+  assert.deepEqual([single.outcome, ofSweep.outcome, ofSweep.faults[0]?.touched], ["none", "passed", 0]);
+  assert.match(single.why ?? "", /0 ms longer.* affected no request/);
+});
+
 test("a drill gives its seed to probabilistic faults", () => {
   const lost: FaultSpec = { kind: "responses", effect: "lost", percent: 20 };
   assert.deepEqual(

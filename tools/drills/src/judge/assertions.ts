@@ -166,7 +166,8 @@ function checkOutage(msMax: number, evidence: Evidence): AssertionResult {
   }
   const { unretriedFailures: open } = stats;
   if (evidence.faultsSelectKeys && open !== undefined && open.ms > msMax) {
-    const clause = `calls to the table ${open.table} failed for ${durationText(open.ms)}`;
+    const result = open.hasOnlyWaited ? "waited" : "failed";
+    const clause = `calls to the table ${open.table} ${result} for ${durationText(open.ms)}`;
     return untested(name, `${clause}, and their keys got too few calls to show an outage; use each key repeatedly`);
   }
   const ofTables = measuredCalls(evidence).filter(({ tables }) => tables.length > 0);

@@ -237,7 +237,9 @@ function decideOutcome(
 function checkFaults({ drill, faults }: History, touched: readonly number[], tolerate: Tolerate): readonly Check[] {
   const isEmpty = drill.template !== undefined && faults.length === 0;
   return untestedChecks(
-    isEmpty ? ["no action of the template found a target"] : findUntestedFaults(faults, touched, tolerate),
+    isEmpty
+      ? ["no action of the template found a target"]
+      : findUntestedFaults(faults, touched, tolerate, drill.isMeasurement),
   );
 }
 

@@ -1,5 +1,6 @@
 // The part of a drill's verdict that concerns the users of its service: the measurements, the assertions, and what the
 // records cannot show. judge/build-verdict.ts joins it with the part about DynamoDB calls.
+import { doesNothing } from "@azimuth/faults/fault-properties.ts";
 import { isNetworkFault } from "@azimuth/faults/fault-names.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
@@ -205,6 +206,7 @@ function countAffectedRequests(
   reach: Reach | undefined,
 ): number {
   const { spec, instances = [] } = fault;
+  if (doesNothing(spec)) return 0;
   const concernsAll =
     spec.kind === "command" ||
     spec.kind === "node" ||

@@ -1,4 +1,5 @@
 // Finds what a drill has not tested. Any of it prevents the verdict "passed".
+import { doesNothing } from "@azimuth/faults/fault-properties.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { RequestLog } from "../evidence/history.ts";
 import type { LoggedFault } from "../evidence/logged-fault.ts";
@@ -11,11 +12,14 @@ export function findUntestedFaults(
   faults: readonly LoggedFault[],
   touched: readonly number[],
   tolerate: Tolerate,
+  isMeasurement = false,
 ): readonly string[] {
   // An action of a template gives one fault for each of its tables or operations, and an application may use only some.
   const testedActions = new Set(faults.flatMap(({ action }, at) => (touched[at] === 0 ? [] : (action ?? []))));
-  return faults.flatMap(({ fault, action, isOptional, outside, operation }, at) => {
+  return faults.flatMap(({ fault, spec, action, isOptional, outside, operation }, at) => {
     if (touched[at] !== 0 || outside !== undefined) return [];
+    // A sweep or a limit may begin at a strength of zero.
+    if (isMeasurement && doesNothing(spec)) return [];
     if (isOptional === true || (action !== undefined && testedActions.has(action))) {
       tolerate("optional-fault", fault);
       return [];

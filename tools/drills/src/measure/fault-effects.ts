@@ -3,7 +3,7 @@
 import { mayAffect, type RequestOutline } from "@azimuth/faults/affected-requests.ts";
 import type { Fault } from "@azimuth/faults/fault.ts";
 import { isNetworkFault, isReplicationFault, isResponseFault } from "@azimuth/faults/fault-names.ts";
-import { isInstant, propertiesOf, stopsRouters } from "@azimuth/faults/fault-properties.ts";
+import { doesNothing, isInstant, propertiesOf, stopsRouters } from "@azimuth/faults/fault-properties.ts";
 import { matchesKey, namesKeys, type KeyFilter } from "@azimuth/faults/key-filter.ts";
 import { injectedEffect } from "@azimuth/faults/legacy-names.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
@@ -29,11 +29,12 @@ export interface EffectEvidence {
 }
 
 export function countTouched(fault: LoggedFault, evidence: EffectEvidence): number {
-  return findTouched(fault, evidence).length;
+  return doesNothing(fault.spec) ? 0 : findTouched(fault, evidence).length;
 }
 
 /** Counts the calls that the fault can have affected among those that no router has recorded. */
 export function countUnanswered({ spec, began, until }: LoggedFault, unanswered: readonly Call[]): number {
+  if (doesNothing(spec)) return 0;
   const isOfKind = (request: RequestRecord): boolean => !isCatalogFault(spec) || mayAffect(spec, outlineOf(request));
   return unanswered.filter((call) => call.ended >= began && call.began <= until && call.attempts.some(isOfKind)).length;
 }

@@ -3,7 +3,7 @@
 // run, and before each fault. Any other step needs a call of the load, of a kind that the catalog says it affects.
 import { mayAffect } from "@azimuth/faults/affected-requests.ts";
 import { isRequestFault, isResponseFault, type RequestFault } from "@azimuth/faults/fault-names.ts";
-import { propertiesOf } from "@azimuth/faults/fault-properties.ts";
+import { doesNothing, propertiesOf } from "@azimuth/faults/fault-properties.ts";
 import { matchesKey, namesKeys } from "@azimuth/faults/key-filter.ts";
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import { injectedEffect } from "@azimuth/faults/legacy-names.ts";
@@ -36,6 +36,8 @@ export class FaultEvidence {
   /** The selecting faults without evidence so far, each with the virtual time at which it began. */
   readonly #beganByFault = new Map<SelectingStep, number>();
   readonly #others: WatchedStep[] = [];
+  /** The faults whose parameters make them do nothing. */
+  readonly #idle: WatchedStep[] = [];
   /** The number of the last record that was read from each log. A restarted router has a new log. */
   readonly #lastByLog = new WeakMap<object, number>();
 
@@ -48,8 +50,11 @@ export class FaultEvidence {
   /** Notes a step that begins now, in these processes. */
   watch(step: WatchedStep, processes: readonly string[] = []): void {
     const { fault } = step;
-    if (fault === undefined || !isResponseFault(fault)) this.#others.push(step);
-    else this.#beganByFault.set({ ...step, fault, processes }, this.#world.now());
+    const isIdle = fault !== undefined && doesNothing(fault);
+    // A sweep may begin at a strength of zero.
+    if (isIdle && this.#point.values.length === 0) this.#idle.push(step);
+    else if (fault === undefined || !isResponseFault(fault)) this.#others.push(step);
+    else if (!isIdle) this.#beganByFault.set({ ...step, fault, processes }, this.#world.now());
   }
 
   /** Returns the steps that have affected no request until the last `read`. `calls` are undefined without a load. */
@@ -61,7 +66,7 @@ export class FaultEvidence {
       calls === undefined
         ? this.#others.some(isOfCluster) && !(step.fault && isRequestFault(step.fault))
         : calls.some((call) => this.#meets(step, call));
-    return [...this.#beganByFault.keys(), ...this.#others.filter((step) => !isTested(step))];
+    return [...this.#idle, ...this.#beganByFault.keys(), ...this.#others.filter((step) => !isTested(step))];
   }
 
   #meets({ fault, span }: WatchedStep, call: RecordedRequest): boolean {

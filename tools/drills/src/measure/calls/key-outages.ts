@@ -1,5 +1,6 @@
 // Finds the outages of single keys of a table, which the successes of their partitions would hide. A request log does
-// not say which attribute is the partition key, so the keys are grouped by each attribute, and as a whole.
+// not say which attribute is the partition key, so the keys are grouped by each attribute, and as a whole. An
+// operation is measured like a key, because the successes of the other operations of its kind would hide it too.
 import { canonical, isJson, keyOf, type Item, type Json } from "@azimuth/harness/data/item.ts";
 import { itemOf, partsOf } from "@azimuth/harness/data/request-parts.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
@@ -7,11 +8,14 @@ import { findUnavailableKeys, type KeyAttempt, type KeyOutage } from "@azimuth/r
 import { parseJson } from "@azimuth/zonal-service/traffic/json.ts";
 import type { Timed } from "../../evidence/drill-times.ts";
 import { hasFailed, type Call } from "../../evidence/traffic/calls.ts";
+import { findDelayedKeys, type DelayableAttempt } from "./delayed-keys.ts";
 import { middleOf, overlap } from "./outage-periods.ts";
-import { accessKinds, isPartial, kindOf, type AccessKind } from "./table-accesses.ts";
+import { accessKinds, isPartial, kindOf, wasDelayed, type AccessKind, type Waiting } from "./table-accesses.ts";
 
-export interface KeysOutage extends Timed {
+export interface KeysOutage extends Timed, Waiting {
   readonly operations: readonly AccessKind[];
+  /** Present if it is the outage of one operation. */
+  readonly operation?: string;
   /** The share of the keys in use; absent if that is not known. */
   readonly keysPercent?: number;
 }
@@ -19,13 +23,14 @@ export interface KeysOutage extends Timed {
 /** Each is the longest of its kind. */
 export interface KeysOutages {
   readonly certain: KeysOutage | undefined;
-  /** The time in which a key may have been unavailable, as far as its calls show. */
+  readonly ofOperation: KeysOutage | undefined;
+  /** The time in which a key or an operation may have been unavailable, as far as its calls show. */
   readonly doubtful: KeysOutage | undefined;
-  /** A period in which calls failed whose keys got too few calls to tell. */
+  /** A period in which calls failed or were delayed whose keys got too few calls to tell. */
   readonly unretried: KeysOutage | undefined;
 }
 
-interface Found extends KeyOutage {
+interface Found extends KeyOutage, Waiting {
   readonly kind: AccessKind;
   /** The attempts of all kinds, with their keys in the same form. */
   readonly attempts: readonly KeyAttempt[];
@@ -40,34 +45,58 @@ export function findKeysOutages(
   calls: readonly Call[],
   { within, faults }: { readonly within?: Timed; readonly faults?: Timed },
 ): KeysOutages {
-  const whole = calls.flatMap(({ attempts }) => {
+  const measured = calls.flatMap(({ attempts }) => {
     // The table has served a call even if its client missed the response and retried.
     const served = attempts.findIndex((attempt) => !hasFailed(attempt));
     const kind = kindOf(attempts[0] as RequestRecord);
-    return kind === undefined
-      ? []
-      : (served < 0 ? attempts : attempts.slice(0, served + 1)).flatMap((record) => attemptsOf(table, record, kind));
+    return kind === undefined ? [] : [{ kind, records: served < 0 ? attempts : attempts.slice(0, served + 1) }];
   });
-  const [found, unretried] = [[] as Found[], [] as KeysOutage[]];
-  for (const attempts of divisionsOf(whole)) {
-    for (const [kind, own] of Map.groupBy(attempts, (attempt) => attempt.kind)) {
-      const result = findUnavailableKeys(own);
-      for (const outage of result.outages) found.push({ ...outage, kind, attempts });
-      for (const period of attempts === whole ? result.unretried : [])
-        unretried.push({ ...period, operations: [kind] });
-    }
-  }
+  const whole = measured.flatMap(({ kind, records }) => records.flatMap((record) => attemptsOf(table, record, kind)));
+  const ofKeys = [...divisionsOf(whole)].map(measure);
+  // The only operation of a kind has the outages of that kind.
+  const byOperation = [...Map.groupBy(measured, ({ kind }) => kind).values()]
+    .filter((own) => new Set(own.map(({ records }) => records[0]?.operation)).size > 1)
+    .flatMap((own) => own.flatMap(({ kind, records }) => attemptsOfOperation(records, kind)));
+  const found = [...ofKeys, measure(byOperation)].flatMap(({ outages }) => outages);
   const selected = found.filter((outage) => within === undefined || overlap(outage, within));
-  const certain = longestOf(selected.filter(({ isDoubtful }) => !isDoubtful));
-  const doubtful = longestOf(selected.map((outage) => widened(outage, faults)));
+  const isOfOperation = ({ attempts }: Found): boolean => attempts === byOperation;
+  const describeLongest = (some: readonly Found[]): KeysOutage | undefined => {
+    const longest = longestOf(some);
+    return longest && (isOfOperation(longest) ? describeOperation(longest) : describe(longest, found));
+  };
+  const certain = selected.filter(({ isDoubtful }) => !isDoubtful);
   return {
-    certain: certain && describe(certain, found),
-    doubtful: doubtful && describe(doubtful, found),
-    unretried: longestOf(unretried),
+    certain: describeLongest(certain.filter((outage) => !isOfOperation(outage))),
+    ofOperation: describeLongest(certain.filter(isOfOperation)),
+    doubtful: describeLongest(selected.map((outage) => widened(outage, faults))),
+    unretried: longestOf(ofKeys[0]?.unretried ?? []),
   };
 }
 
-type Attempt = KeyAttempt & { readonly kind: AccessKind };
+type Attempt = DelayableAttempt & { readonly kind: AccessKind };
+
+function measure(attempts: readonly Attempt[]): { outages: readonly Found[]; unretried: readonly KeysOutage[] } {
+  const [outages, unretried] = [[] as Found[], [] as KeysOutage[]];
+  for (const [kind, own] of Map.groupBy(attempts, (attempt) => attempt.kind)) {
+    const [failed, delayed] = [findUnavailableKeys(own), findDelayedKeys(own)];
+    for (const outage of [...failed.outages, ...delayed.outages]) outages.push({ ...outage, kind, attempts });
+    for (const period of [...failed.unretried, ...delayed.waits]) unretried.push({ ...period, operations: [kind] });
+  }
+  return { outages, unretried };
+}
+
+/** Gives a call its operation as its key. Its retries may fail because of its own keys, so their failures are one. */
+function attemptsOfOperation(records: readonly RequestRecord[], kind: AccessKind): readonly Attempt[] {
+  const attempts = records.map((record): Attempt => {
+    const { operation, began, ended } = record;
+    const keys = [{ key: operation, partition: "" }];
+    return { kind, operation, began, ended, keys, hasSucceeded: !hasFailed(record), isDelayed: wasDelayed(record) };
+  });
+  const last = attempts.findLast(({ hasSucceeded }) => !hasSucceeded);
+  const [first] = records;
+  if (last === undefined || first === undefined || first.keys.length === 0) return attempts;
+  return [{ ...last, began: first.began }, ...attempts.filter(({ hasSucceeded }) => hasSucceeded)];
+}
 
 /** A batch that is processed in part has served some of its keys, and failed the others. */
 function attemptsOf(table: string, record: RequestRecord, kind: AccessKind): readonly Attempt[] {
@@ -80,8 +109,10 @@ function attemptsOf(table: string, record: RequestRecord, kind: AccessKind): rea
       ? [{ key, at, partition: `${region} ${isPlaced ? partitions[at]?.partition : ""}` }]
       : [],
   );
-  const attemptOf = (hasSucceeded: boolean, own: KeyAttempt["keys"]): readonly Attempt[] =>
-    own.length === 0 ? [] : [{ kind, operation, began, ended, hasSucceeded, keys: distinct(own) }];
+  const attemptOf = (hasSucceeded: boolean, own: KeyAttempt["keys"]): readonly Attempt[] => {
+    const isDelayed = hasSucceeded && wasDelayed(record);
+    return own.length === 0 ? [] : [{ kind, operation, began, ended, hasSucceeded, isDelayed, keys: distinct(own) }];
+  };
   if (!isPartial(record)) return attemptOf(!hasFailed(record), keys);
   const isLeft = unprocessedTestOf(record, name, Object.keys(attributesOf(keys[0]?.key ?? "")));
   const { left = [], served = [] } = Object.groupBy(keys, ({ key, at }) => (isLeft(key, at) ? "left" : "served"));
@@ -104,10 +135,12 @@ function unprocessedTestOf({ operation, output = "", keys }: RequestRecord, tabl
 
 /** Yields the attempts with whole keys, and if those have two attributes, with each of them alone. */
 function* divisionsOf(whole: readonly Attempt[]): Generator<readonly Attempt[]> {
-  if (whole.filter(({ hasSucceeded }) => !hasSucceeded).length < 2) return;
+  if (whole.filter(({ hasSucceeded }) => !hasSucceeded).length < 2 && !whole.some(({ isDelayed }) => isDelayed)) return;
   yield whole;
-  const failed = whole.flatMap(({ hasSucceeded, keys }) => (hasSucceeded ? [] : keys.slice(0, 1)));
-  const names = new Set(failed.flatMap(({ key }) => Object.keys(attributesOf(key))));
+  const affected = whole.flatMap(({ hasSucceeded, isDelayed, keys }) =>
+    hasSucceeded && !isDelayed ? [] : keys.slice(0, 1),
+  );
+  const names = new Set(affected.flatMap(({ key }) => Object.keys(attributesOf(key))));
   for (const name of names.size > 1 ? names : []) {
     const partOf = ({ key, partition }: KeyAttempt["keys"][number]) => {
       const value = attributesOf(key)[name];
@@ -142,14 +175,21 @@ function longestOf<Period extends Timed>(periods: readonly Period[]): Period | u
 
 /** Adds the other keys and kinds of operation that were unavailable at that time. */
 function describe(longest: Found, all: readonly Found[]): KeysOutage {
-  const { began, ended, attempts } = longest;
+  const { attempts } = longest;
   const meanwhile = all.filter((each) => each.attempts === attempts && overlap(each, middleOf(longest)));
   const own = [longest, ...meanwhile];
   const used = new Set(attempts.flatMap(({ keys }) => keys.map(({ key }) => key)));
   return {
-    began,
-    ended,
+    ...periodOf(longest),
     operations: accessKinds.filter((kind) => own.some((each) => each.kind === kind)),
     keysPercent: (100 * new Set(own.map(({ key }) => key)).size) / used.size,
   };
+}
+
+function describeOperation(outage: Found): KeysOutage {
+  return { ...periodOf(outage), operations: [outage.kind], operation: outage.key };
+}
+
+function periodOf({ began, ended, hasOnlyWaited, hasMostlyWaited }: Found): Timed & Waiting {
+  return { began, ended, ...(hasOnlyWaited && { hasOnlyWaited }), ...(hasMostlyWaited && { hasMostlyWaited }) };
 }

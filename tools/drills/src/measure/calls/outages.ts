@@ -1,5 +1,5 @@
 // Finds the longest outage of each table, and what it affected. A table is measured as a whole, by kind of operation,
-// by partition, by both, and by key, so that the calls that still succeed hide nothing.
+// by partition, by both, by key and by operation, so that the calls that still succeed hide nothing.
 import { durationText } from "@azimuth/harness/duration.ts";
 import type { Timed } from "../../evidence/drill-times.ts";
 import type { Call } from "../../evidence/traffic/calls.ts";
@@ -14,23 +14,23 @@ import {
   hasFailedOrWaited,
   isAffected,
   isPartial,
+  resultOf,
   type Access,
   type AccessKind,
+  type Waiting,
 } from "./table-accesses.ts";
 
-export interface Outage {
+export interface Outage extends Waiting {
   readonly table: string;
   readonly ms: number;
   /** Milliseconds since 1970, when the first of the calls that failed or waited began. */
   readonly since: number;
   /** The kinds of operation that it affected; absent if it affected every call to the table. */
   readonly operations?: readonly AccessKind[];
+  /** Present if it affected only this operation, such as "Scan". */
+  readonly operation?: string;
   /** The share of the keys in use that it affected; absent if no other key was served. */
   readonly keysPercent?: number;
-  /** Present if all of its calls succeeded in the end. */
-  readonly hasOnlyWaited?: true;
-  /** Present if some of its calls failed, but most succeeded in the end. */
-  readonly hasMostlyWaited?: true;
 }
 
 export interface Outages {
@@ -40,7 +40,7 @@ export interface Outages {
   readonly writeOutages?: readonly Outage[];
   /** A period without a success that is longer than every outage, but had too few calls to count as one. */
   readonly doubtfulOutage?: Outage;
-  /** A still longer period in which calls failed among successful ones, and their keys were not seen to recover. */
+  /** A still longer period in which calls failed or were delayed, and their keys got too few calls to tell. */
   readonly unretriedFailures?: Outage;
 }
 
@@ -72,9 +72,9 @@ function isUnserved(attempt: Call["attempts"][number]): boolean {
   return hasFailedOrWaited(attempt) || isPartial(attempt);
 }
 
-/** The outage of a partition says more than that of its keys, which therefore must be clearly longer. */
+/** The outage of a partition says more than that of its keys or an operation, which must be clearly longer. */
 function withKeys(table: string, calls: readonly Call[], measured: ReturnType<typeof measureTable>, scope: Scope) {
-  const { certain, doubtful, unretried } = findKeysOutages(table, calls, scope);
+  const { certain, ofOperation, doubtful, unretried } = findKeysOutages(table, calls, scope);
   const longerOf = (outage: Outage | undefined, ofKeys: KeysOutage | undefined): Outage | undefined => {
     if (ofKeys === undefined || durationOf(ofKeys) < (outage?.ms ?? 0) + outageMsMin) return outage;
     const { began, ended, ...extent } = ofKeys;
@@ -82,7 +82,7 @@ function withKeys(table: string, calls: readonly Call[], measured: ReturnType<ty
   };
   return {
     ...measured,
-    longest: longerOf(measured.longest, certain),
+    longest: longerOf(longerOf(measured.longest, certain), ofOperation),
     doubtful: longerOf(measured.doubtful, doubtful),
     unretried: longerOf(undefined, unretried),
   };
@@ -162,12 +162,6 @@ function extentOf(period: OutagePeriod, accesses: readonly Access[]): Omit<Outag
   return { operations, keysPercent: (100 * lostKeys) / (lostKeys + countKeys(available)), ...result };
 }
 
-function resultOf(affected: readonly Access[]): Pick<Outage, "hasOnlyWaited" | "hasMostlyWaited"> {
-  const failed = affected.filter(({ hasSucceeded }) => !hasSucceeded).length;
-  if (failed === 0) return { hasOnlyWaited: true };
-  return failed < affected.length / 2 ? { hasMostlyWaited: true } : {};
-}
-
 function partitionsOf({ keys }: Access): readonly string[] {
   return keys.map(({ partition }) => partition);
 }
@@ -185,7 +179,8 @@ function groupByEach<Each>(all: readonly Each[], namesOf: (each: Each) => readon
 }
 
 /** Returns a clause, such as "writes to 50% of the keys of the table Orders failed for 52 s". */
-export function outageText({ table, ms, operations, keysPercent, hasOnlyWaited, hasMostlyWaited }: Outage): string {
+export function outageText(outage: Outage): string {
+  const { table, ms, operations, operation, keysPercent, hasOnlyWaited, hasMostlyWaited } = outage;
   if (operations === undefined && !hasOnlyWaited) return `the table ${table} was unavailable for ${durationText(ms)}`;
   const has = (kind: AccessKind): boolean => operations?.includes(kind) === true;
   const reads = has("read") ? "reads" : has("consistent read") ? "strongly consistent reads" : undefined;
@@ -194,5 +189,6 @@ export function outageText({ table, ms, operations, keysPercent, hasOnlyWaited, 
   const keys =
     keysPercent === undefined ? "" : `${Math.min(99, Math.max(1, Math.round(keysPercent)))}% of the keys of `;
   const failure = hasMostlyWaited ? "waited or failed" : "failed";
-  return `${subject} ${keys}the table ${table} ${hasOnlyWaited ? "waited" : failure} for ${durationText(ms)}`;
+  const only = operation === undefined ? "" : ` with ${operation}`;
+  return `${subject} ${keys}the table ${table}${only} ${hasOnlyWaited ? "waited" : failure} for ${durationText(ms)}`;
 }

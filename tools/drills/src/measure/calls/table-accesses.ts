@@ -32,6 +32,19 @@ export function isAffected({ affected }: Access): boolean {
   return affected.length > 0;
 }
 
+export interface Waiting {
+  /** Present if all calls of an outage succeeded in the end. */
+  readonly hasOnlyWaited?: true;
+  /** Present if some of them failed, but most succeeded in the end. */
+  readonly hasMostlyWaited?: true;
+}
+
+export function resultOf(affected: readonly Pick<Access, "hasSucceeded">[]): Waiting {
+  const failed = affected.filter(({ hasSucceeded }) => !hasSucceeded).length;
+  if (failed === 0) return { hasOnlyWaited: true };
+  return failed < affected.length / 2 ? { hasMostlyWaited: true } : {};
+}
+
 /** Returns the accesses in the order of their starts. Each period without routers counts as one that failed. */
 export function accessesOf(table: string, calls: readonly Call[], unserved: readonly Silence[]): readonly Access[] {
   const accesses = calls.map((call) => accessOf(table, call));
@@ -51,6 +64,13 @@ export function accessesOf(table: string, calls: readonly Call[], unserved: read
 
 export function hasFailedOrWaited(attempt: RequestRecord): boolean {
   return hasFailed(attempt) || durationOf(attempt) >= outageMsMin;
+}
+
+/** Whether it waited for a fault that delays responses, and then succeeded. */
+export function wasDelayed(attempt: RequestRecord): boolean {
+  // A simulated client knows only that some fault of responses was active.
+  const mayDelay = ["late", "trickle", "unknown"].includes(injectedEffect(attempt) ?? "");
+  return mayDelay && !hasFailed(attempt) && durationOf(attempt) >= outageMsMin;
 }
 
 /** Whether it is a batch that has succeeded only in part. */

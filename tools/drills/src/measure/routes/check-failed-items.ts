@@ -42,6 +42,8 @@ export function checkFailedItems(
   );
   // Without a bad call, the service may store what it refuses by design.
   const explained = single.filter((state) => problemOf(state) !== undefined);
+  const problem = commonest(explained.map(problemOf));
+  const following = explained.filter((state) => problemOf(state) === problem).length;
   // Some items are found only by a value of the response, which a failed request lacks.
   const isOneCall = new Set(normal.trace.writes.map(({ began }) => began)).size === 1;
   const mayLackWrites = ({ trace }: ItemState): boolean =>
@@ -52,8 +54,8 @@ export function checkFailedItems(
       type: "wrong",
       level: "error",
       message:
-        `were refused with ${statusOf(explained)}, but are stored. They followed ` +
-        `${commonest(explained.map(problemOf))}.`,
+        `were refused with ${statusOf(explained)}, but are stored. ` +
+        `${following < explained.length ? `${following} of them` : "They"} followed ${problem}.`,
     }),
     ...finding(repeated, {
       type: "wrong",

@@ -98,7 +98,9 @@ function checkRoute(input: Input, traces: readonly Trace[]): ItemsResult {
   if (!isTraced) {
     const reason = acknowledged.some(({ values }) => values.length > 0)
       ? "no item contains a value of the requests or their responses"
-      : "the requests have no unique value, such as {id}";
+      : acknowledged.some((trace) => reusesValue(trace, input.traced))
+        ? `the requests ${reuseText}`
+        : "the requests have no unique value, such as {id}";
     return result(0, [reason], undecided.length > 0 && { undecided });
   }
   const lagMs = lagOf(
@@ -129,6 +131,13 @@ function checkRoute(input: Input, traces: readonly Trace[]): ItemsResult {
     );
   }
   return compareRoute(input, traces, { name, lagMs, states, steady, unchecked });
+}
+
+const reuseText = "reuse the values of earlier requests, so their own writes cannot be traced";
+
+/** A later step of a journey sends the `{id}` that belongs to the first. */
+function reusesValue(trace: Trace, { index }: Traced): boolean {
+  return index.ownersIn(trace.last.sent).some((owner) => owner !== trace);
 }
 
 /** A read stores something only now and then, as when it fills a cache, and so promises nothing by it. */
@@ -248,7 +257,7 @@ function usableStates({ evidence, traced, readState }: Input, traces: readonly T
   // A later step of the journey may have changed the items unseen.
   const lastByJourney = new Map(traced.all.filter(({ last }) => last.journey).map(({ last }) => [last.journey, last]));
   const sorted = traces.map((trace) => {
-    if (trace.values.length === 0) return "have no unique value";
+    if (trace.values.length === 0) return reusesValue(trace, traced) ? reuseText : "have no unique value";
     // Only the last attempt's response names its item, so a duplicate of an earlier one cannot be found.
     const isNamed = trace.values.some((value) => trace.last.sent?.includes(value));
     if (trace.attempts.length > 1 && !isNamed) return "were repeated, and sent no unique value such as {id}";

@@ -16,12 +16,18 @@ export interface Deviating extends ItemState, Placed {
 /** An instance may hold a write for this long after its response, beyond the usual time. */
 const heldMs = 2_000;
 
-/** Returns a sentence, or undefined if nothing in the request's own history explains the deviation. */
+/**
+ * Returns a sentence, or undefined if nothing in the request's own history explains the deviation. `count` is the
+ * number of requests for which the sentence holds, if it does not hold for all of a finding.
+ */
 export function explainDeviation(
   { impairments }: CheckContext,
   { lagMs }: Route,
   { trace, deviation: { type, table, workers = [] } }: Pick<Deviating, "trace" | "deviation">,
+  count?: number,
 ): string | undefined {
+  const [they, them] = count === undefined ? ["They", "them"] : [`${count} of them`, `${count} of them`];
+  const forSome = count === undefined ? "" : `For ${them}, `;
   const { last, writes } = trace;
   const own = writes.filter((write) => write.table === table);
   const isExtra = type === "duplicated" || type === "changed";
@@ -33,36 +39,43 @@ export function explainDeviation(
       ({ instance, began: at }) => impairments.periodIn(instance, ["paused", "cut off"], { began, ended: at }) ?? [],
     )[0];
   if (isExtra && late !== undefined) {
-    return `${late.instance} wrote the later ones after ${late.state === "paused" ? "its pause" : "it was cut off"}.`;
+    const event = late.state === "paused" ? "its pause" : "it was cut off";
+    return `${forSome}${late.instance} wrote the later ones after ${event}.`;
   }
-  if (isExtra && last.attempt > 1) return "The user repeated the request after a failed attempt.";
+  if (isExtra && last.attempt > 1) {
+    return `${forSome}${forSome === "" ? "The" : "the"} user repeated the request after a failed attempt.`;
+  }
   const end = impairments.periodIn(last.instance, ["losing power", "killed", "stopped", "crashed"], {
     began: last.ended,
     ended: last.ended + lagMs + heldMs,
   });
   if (!isExtra && end !== undefined && own.every(({ isApplied }) => !isApplied)) {
     const event = end.state === "crashed" ? "crashed" : end.state === "stopped" ? "was stopped" : "was killed";
-    return `${last.instance} acknowledged them, and ${event} before that write.`;
+    return `${last.instance} acknowledged ${them}, and ${event} before that write.`;
   }
   const isUnwritten = own.some(
     (write) => !write.isApplied && !own.some(({ isApplied, key }) => isApplied && key === write.key),
   );
   if (type === "lost" && !isUnwritten && own.some(({ isApplied }) => isApplied)) {
-    return "They were stored, and a later write removed them.";
+    return count === 1
+      ? `${they} was stored, and a later write removed it.`
+      : `${they} were stored, and a later write removed them.`;
   }
   const span = { began, ended: Math.max(last.ended + lagMs, writes.at(-1)?.ended ?? 0) };
   const [worker] = workers.flatMap(
     (name) =>
       impairments.periodIn(name, ["losing power", "killed", "stopped", "crashed", "paused", "cut off"], span) ?? [],
   );
-  if (worker !== undefined) return `${worker.instance} does this work, and was down at that time.`;
+  if (worker !== undefined) {
+    return `${worker.instance} does this work, and was down at that time${count === undefined ? "" : ` for ${them}`}.`;
+  }
   const problem =
     [...own, ...writes].find((write) => write.problem !== undefined)?.problem ??
     [last, ...writes].map(({ instance }) => impairments.badCallIn(instance, span)).find(Boolean) ??
     impairments.badSourceIn(span);
-  if (problem !== undefined) return `They followed ${problem}.`;
+  if (problem !== undefined) return `${they} followed ${problem}.`;
   const lost = own.flatMap(({ instance }) => impairments.periodIn(instance, exitedStates, span) ?? []);
-  return lost[0] && `${lost[0].instance} ended while it worked on them.`;
+  return lost[0] && `${lost[0].instance} ended while it worked on ${them}.`;
 }
 
 export function describeDeviation(
@@ -82,9 +95,11 @@ export function describeDeviation(
     .map((own) => own[0] as Deviating)
     .sort((one, other) => one.trace.last.began - other.trace.last.began);
   const explanations = distinct.map((member) => explainDeviation(context, route, member));
-  const sentence = commonest(explanations.filter(Boolean));
-  const typical = distinct.filter((_, position) => explanations[position] === sentence);
+  const common = commonest(explanations.filter(Boolean));
+  const typical = distinct.filter((_, position) => explanations[position] === common);
   const example = typical[0] as Deviating;
+  const sentence =
+    typical.length < distinct.length ? explainDeviation(context, route, example, typical.length) : common;
   const { type, table, found, usual } = example.deviation;
   const stop = type === "never completed" ? describeStop(context, table, writes) : undefined;
   const { attempt, isIdempotent } = example.trace.last;

@@ -156,6 +156,7 @@ function describeLoss(
     hasFailedWrite(trace) ? "failed" : "unsent",
   );
   const problem = commonest(failed.flatMap(({ trace }) => trace.writes.flatMap((write) => write.problem ?? [])));
+  const following = failed.filter(({ trace }) => trace.writes.some((write) => write.problem === problem)).length;
   return {
     type: "lost",
     level: "error",
@@ -167,7 +168,7 @@ function describeLoss(
     message: [
       `${lost.length} of ${states.length} ${name} got ${commonest(lost.map(({ trace }) => trace.last.status))}, ` +
         `and left no item in ${table}.`,
-      ...(failed.length > 0 ? [`${failed.length} followed ${problem}.`] : []),
+      ...(failed.length > 0 ? [`${following} followed ${problem}.`] : []),
       ...(unsent.length > 0 ? [`No write of ${unsent.length} reached DynamoDB.`] : []),
     ].join(" "),
     normal: normal && partsOfState(normal),

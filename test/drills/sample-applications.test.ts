@@ -126,7 +126,9 @@ async function runRound(version: "wrong" | "fixed", round: number): Promise<Dril
     assertions: [],
   };
   const verdict = await startDrill(deps, drill, { meanwhile }).verdict;
-  assert.notEqual(verdict.outcome, "none", verdict.why ?? "");
+  // No fixed application reads a global index.
+  const withoutIndex = 'Untested: the fault "changes reach global indexes 30000 ms later" affected no request.';
+  assert.equal(verdict.why, version === "fixed" ? withoutIndex : null);
   assert.ok(verdict.stats.calls >= singleRegionTypes.length, "the applications have worked");
   return verdict;
 }

@@ -278,12 +278,6 @@ export const harmlessMutations: readonly HarmlessMutation[] = [
     reason: "Either of two equal keys gives the same result.",
   },
   {
-    file: "packages/replication/src/snapshot-sender.ts",
-    from: "if (pause > 0) clock.after(pause, proceed);",
-    to: "if (pause >= 0) clock.after(pause, proceed);",
-    reason: "A delay of zero sends the next chunk immediately, with or without a timer.",
-  },
-  {
     file: "packages/cluster/src/control/instructions.ts",
     from: "if (!sameMembers(config.voters, instruction.expect.voters)) return false;",
     to: "if (!sameMembers(instruction.expect.voters, config.voters)) return false;",

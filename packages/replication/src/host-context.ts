@@ -1,6 +1,7 @@
 // The state that the parts of the multi-raft host share: its dependencies (clock, log, engine, transport), its groups,
 // and the function that asks for another round of work (turn.ts).
 import type { AwakeTime } from "@azimuth/foundation/awake-clock.ts";
+import type { BackgroundScheduler } from "@azimuth/foundation/background/scheduler.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
@@ -48,6 +49,7 @@ export interface HostContext {
   readonly engine: Engine;
   readonly logStore: LogStore;
   readonly limits: ReplicationLimits;
+  readonly background: BackgroundScheduler;
   /**
    * In a simulation, returns the bytes that a group is declared to hold besides its real state. A snapshot represents
    * them by chunks without pairs, each of which counts as `snapshotChunkBytes`.

@@ -78,6 +78,7 @@ export interface ReplicationHostOptions {
   /** Best effort, like Transport.send. Messages of one turn of the event loop should travel together. */
   readonly send: (toNode: number, message: WireMessage) => void;
   readonly limits?: Partial<ReplicationLimits>;
+  readonly background: HostContext["background"];
   readonly declaredBytesOf?: HostContext["declaredBytesOf"];
   /** Returns the approximate size of a group's state. */
   readonly bytesOf?: (group: number) => number;
@@ -191,6 +192,7 @@ class Host implements NodeReplicationHost {
       limits,
       health,
       isMasking,
+      background: options.background,
       awake: new AwakeTime(clock, limits.tickMs + pauseMsMax),
       declaredBytesOf: options.declaredBytesOf,
       snapshotBytesOf: (group) => (options.bytesOf?.(group) ?? 0) + (options.declaredBytesOf?.(group) ?? 0),

@@ -14,6 +14,7 @@
 //
 // A transfer continues across elections, and other leaders' snapshots are rejected while it advances.
 import { assert } from "@azimuth/foundation/assert.ts";
+import type { Job } from "@azimuth/foundation/background/scheduler.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
 import { blankMessage } from "@azimuth/raft/core.ts";
 import { Raft } from "@azimuth/raft/raft.ts";
@@ -31,13 +32,14 @@ import { nodeOfReplica, type Healing } from "./host-api.ts";
 import type { HostContext } from "./host-context.ts";
 import { isPlausible } from "./plausible.ts";
 import { checksumOf, decodeSnapshotHeader } from "./snapshot-codec.ts";
-import { SnapshotProgress } from "./healing/snapshot-progress.ts";
+import { SnapshotProgress, snapshotWindowBytesOf } from "./healing/snapshot-progress.ts";
 
 /** The pause that a live sender may make between two chunks, because all its transfers share one rate limit. */
 const chunkGapMsMax = 1000;
 
 interface Receiving {
   readonly group: Group;
+  readonly job: Job;
   readonly header: SnapshotChunkMessage;
   readonly meta: SnapshotMeta;
   nextSequence: number;
@@ -65,6 +67,8 @@ export class SnapshotReceiver {
   constructor(context: HostContext, parts: ReceiverParts) {
     this.#context = context;
     this.#parts = parts;
+    const { background, limits } = context;
+    background.setLimits("snapshot-receive", { bytesMax: limits.snapshotReceivesMax * snapshotWindowBytesOf(limits) });
   }
 
   get active(): number {
@@ -97,6 +101,7 @@ export class SnapshotReceiver {
   }
 
   forget(group: Group): void {
+    this.#byGroup.get(group.id)?.job.end();
     this.#byGroup.delete(group.id);
   }
 
@@ -106,7 +111,8 @@ export class SnapshotReceiver {
       if (group.resetting || !this.#mayReplace(earlier, message)) return this.#reply(message, "refused");
       this.#abort(earlier);
     }
-    const full = this.#byGroup.size >= this.#context.limits.snapshotReceivesMax;
+    const { background, limits } = this.#context;
+    const full = !background.hasRoom("snapshot-receive", snapshotWindowBytesOf(limits));
     if (full || group.resetting || group.loading || message.meta === undefined) {
       return this.#reply(message, "refused");
     }
@@ -140,8 +146,11 @@ export class SnapshotReceiver {
       this.#context.touch(group);
       return this.#reply(message, "refused");
     }
+    const job = background.start({ kind: "snapshot-receive", group: group.id });
+    job.reserve(snapshotWindowBytesOf(limits), () => {});
     const receiving: Receiving = {
       group,
+      job,
       header: message,
       meta,
       nextSequence: 1,
@@ -262,7 +271,7 @@ export class SnapshotReceiver {
   stored(group: Group, meta: SnapshotMeta): void {
     const receiving = this.#byGroup.get(group.id);
     assert(receiving?.installing && receiving.meta.index === meta.index, `group ${group.id} received no such snapshot`);
-    this.#byGroup.delete(group.id);
+    this.forget(group);
     probe("a snapshot was installed");
     group.restartFrom({ index: meta.index, term: meta.term, config: meta.config });
     this.#context.membersChanged();
@@ -278,7 +287,7 @@ export class SnapshotReceiver {
     probe("a snapshot was not received to its end");
     receiving.group.receiving = false;
     receiving.group.indexAfterCopy = 0;
-    this.#byGroup.delete(receiving.group.id);
+    this.forget(receiving.group);
     this.#context.log.info("incoming snapshot aborted", {
       group: receiving.group.id,
       from: receiving.header.from,

@@ -3,10 +3,11 @@
 //   header → continue → chunks, a few ahead of the acknowledgements → last (empty) → installed
 //
 // The state is a snapshot of the storage engine; its index, term and configuration are read from the record of the
-// applied index within that same snapshot, so they belong together by construction. At most `snapshotSendsMax` streams
-// per node, bounded in rate. The entries that follow a snapshot are kept for its receiver (log-retention.ts). A stream
-// that the receiver has accepted continues when its sender stops leading. A failure is reported to Raft after a pause:
-// until then Raft considers the snapshot in flight and sends none.
+// applied index within that same snapshot, so they belong together by construction. The node's background scheduler
+// bounds the streams and their rate. The entries that follow a snapshot are kept for its receiver (log-retention.ts). A
+// stream that the receiver has accepted continues when its sender stops leading. A failure is reported to Raft after a
+// pause: until then Raft considers the snapshot in flight and sends none.
+import type { Job } from "@azimuth/foundation/background/scheduler.ts";
 import { buggify } from "@azimuth/foundation/buggify.ts";
 import type { Message, ReplicaId } from "@azimuth/raft/types.ts";
 import type { SnapshotChunkMessage, SnapshotReplyMessage } from "@azimuth/rpc/messages.ts";
@@ -17,7 +18,7 @@ import { nodeOfReplica } from "./host-api.ts";
 import type { HostContext } from "./host-context.ts";
 import { noteCopy } from "./healing/log-retention.ts";
 import { checksumOf, encodeSnapshotHeader, type SnapshotHeader } from "./snapshot-codec.ts";
-import { SnapshotProgress } from "./healing/snapshot-progress.ts";
+import { SnapshotProgress, snapshotWindowBytesOf } from "./healing/snapshot-progress.ts";
 import type { KeyRange } from "./state-machine.ts";
 
 /**
@@ -32,6 +33,7 @@ interface Stream {
   readonly incarnation: number;
   readonly to: ReplicaId;
   readonly term: number;
+  readonly job: Job;
   readonly engine: EngineSnapshot;
   header: SnapshotHeader | undefined;
   ranges: KeyRange[];
@@ -58,10 +60,14 @@ export class SnapshotSender {
   /** Replicas (by group) that get a snapshot or wait for the next attempt. */
   readonly #engaged = new Set<string>();
   #lastStream: number;
-  #nextSendAt = 0;
 
   constructor(context: HostContext) {
     this.#context = context;
+    const { background, limits } = context;
+    background.setLimits("snapshot-send", {
+      bytesMax: limits.snapshotSendsMax * snapshotWindowBytesOf(limits),
+      bytesPerSecond: limits.snapshotBytesPerSecond,
+    });
     // A random start, so that a stream of this process is not taken for one from before a restart.
     this.#lastStream = context.random.integer(2 ** 31);
   }
@@ -75,15 +81,20 @@ export class SnapshotSender {
     const key = keyOf(group, message.to);
     if (this.#engaged.has(key)) return;
     this.#engaged.add(key);
-    if (this.#streams.size >= this.#context.limits.snapshotSendsMax) {
-      return this.#reportLater(group, group.incarnation, message.to);
+    const { background, limits } = this.#context;
+    const job = background.start({ kind: "snapshot-send", group: group.id });
+    if (!background.hasRoom("snapshot-send", snapshotWindowBytesOf(limits))) {
+      job.waitsFor = "memory";
+      return this.#reportLater(group, group.incarnation, message.to, job);
     }
+    job.reserve(snapshotWindowBytesOf(limits), () => {});
     const stream: Stream = {
       id: ++this.#lastStream,
       group,
       incarnation: group.incarnation,
       to: message.to,
       term: message.term,
+      job,
       engine: this.#context.engine.snapshot(),
       header: undefined,
       ranges: [],
@@ -176,17 +187,15 @@ export class SnapshotSender {
   }
 
   #pump(stream: Stream): void {
-    const { limits, clock } = this.#context;
+    const { limits } = this.#context;
     if (stream.closed || stream.waiting || stream.complete) return;
     if (stream.sent - 1 - stream.acknowledged >= limits.snapshotWindowChunks) return;
-    const pause = this.#nextSendAt - clock.now();
     stream.waiting = true;
-    const proceed = (): void => {
+    stream.job.step((finish) => {
       stream.waiting = false;
-      if (!stream.closed) this.#readChunk(stream);
-    };
-    if (pause > 0) clock.after(pause, proceed);
-    else proceed();
+      this.#readChunk(stream);
+      finish();
+    });
   }
 
   #readChunk(stream: Stream): void {
@@ -218,11 +227,10 @@ export class SnapshotSender {
   }
 
   #sendChunk(stream: Stream, pairs: readonly KeyValue[], last: boolean, declaredBytes = 0): void {
-    const { clock, limits } = this.#context;
+    const { clock } = this.#context;
     let bytes = declaredBytes;
     for (const pair of pairs) bytes += pair.key.length + pair.value.length;
-    const durationMs = (bytes * 1000) / limits.snapshotBytesPerSecond;
-    this.#nextSendAt = Math.max(this.#nextSendAt, clock.now()) + durationMs;
+    stream.job.charge(bytes);
     const sequence = stream.sent++;
     const chunk: SnapshotChunkMessage = {
       kind: "snapshot-chunk",
@@ -245,6 +253,7 @@ export class SnapshotSender {
   #finish(stream: Stream, installed: boolean): void {
     stream.closed = true;
     this.#streams.delete(stream.id);
+    stream.job.end();
     stream.iterator?.close();
     if (!stream.isReadingState) stream.engine.close();
     const { counters, log } = this.#context;
@@ -258,8 +267,9 @@ export class SnapshotSender {
     this.#report(stream.group, stream.incarnation, stream.to, true);
   }
 
-  #reportLater(group: Group, incarnation: number, to: ReplicaId): void {
+  #reportLater(group: Group, incarnation: number, to: ReplicaId, waiting?: Job): void {
     this.#context.clock.after(this.#context.limits.snapshotRetryMs, () => {
+      waiting?.end();
       this.#report(group, incarnation, to, false);
     });
   }

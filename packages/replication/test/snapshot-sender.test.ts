@@ -1,6 +1,7 @@
 // Tests the snapshot sender alone, with a fake Raft group that only records its calls.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { BackgroundScheduler } from "@azimuth/foundation/background/scheduler.ts";
 import { utf8 } from "@azimuth/foundation/bytes.ts";
 import { silentLogger } from "@azimuth/foundation/logger.ts";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
@@ -33,6 +34,7 @@ test("a snapshot requested while one of an earlier incarnation ends is reported 
     node: 1,
     clock,
     awake: clock,
+    background: new BackgroundScheduler(clock),
     random: createSeededRandom(1),
     log: silentLogger,
     engine: createMemoryEngine({ clock }),
@@ -80,6 +82,7 @@ test("an aborted snapshot leaves nothing open in the engine", () => {
     node: 1,
     clock,
     awake: clock,
+    background: new BackgroundScheduler(clock),
     random: createSeededRandom(1),
     log: silentLogger,
     engine: { ...engine, snapshot },
@@ -132,6 +135,7 @@ test("a snapshot that is aborted between two reads of its state machine is close
     node: 1,
     clock,
     awake: clock,
+    background: new BackgroundScheduler(clock),
     random: createSeededRandom(1),
     log: silentLogger,
     engine: { snapshot: () => snapshot },

@@ -1,5 +1,6 @@
 // The cluster that this package's tests use: multi-raft hosts in one process on a virtual clock, nodes that can crash
 // and restart on what their disks kept, a network that delays and loses messages, and shortcuts for common questions.
+import { BackgroundScheduler } from "@azimuth/foundation/background/scheduler.ts";
 import { createSeededRandom, type Random } from "@azimuth/foundation/random.ts";
 import { silentLogger } from "@azimuth/foundation/logger.ts";
 import { utf8 } from "@azimuth/foundation/bytes.ts";
@@ -55,6 +56,7 @@ export class TestNode {
     this.host = createReplicationHost({
       node: this.number,
       clock: process,
+      background: new BackgroundScheduler(process),
       random: own,
       log: silentLogger,
       engine: this.engine,

@@ -23,6 +23,7 @@
 import { HeatHistory } from "@azimuth/capacity/heat-history.ts";
 import { partitionCeiling } from "@azimuth/capacity/partition-meter.ts";
 import { isMasking, isShifted } from "@azimuth/faults/masking.ts";
+import { BackgroundScheduler } from "@azimuth/foundation/background/scheduler.ts";
 import { toHex } from "@azimuth/foundation/bytes.ts";
 import type { ControlPlane } from "@azimuth/control-plane/control-plane.ts";
 import type { Timer } from "@azimuth/foundation/clock.ts";
@@ -146,6 +147,7 @@ class NodeProcess implements StorageNode {
   readonly #timers: Timer[] = [];
   /** The engine snapshots of the last second, which serve deliberately stale reads. */
   readonly #past: PastStates;
+  readonly #background: BackgroundScheduler;
   readonly #expired = new ExpiredCounts();
   readonly #versions: PeerVersions;
   readonly #heat: HeatHistory;
@@ -179,6 +181,7 @@ class NodeProcess implements StorageNode {
     const names = createNodeNames({ members, follower, self: name, withLearners: true });
     this.#names = names;
     this.#past = new PastStates(deps.engine, clock);
+    this.#background = new BackgroundScheduler(clock);
     this.#versions = new PeerVersions(clock);
     this.#heat = new HeatHistory(clock);
     this.#connection = new ClusterConnection({ clock, log, transport, requester, follower, members, names });
@@ -310,6 +313,7 @@ class NodeProcess implements StorageNode {
       routes: this.#routes,
       storedMap: this.#storedMap,
       names: this.#names,
+      background: this.#background,
       past: this.#past,
       expired: this.#expired,
       versions: this.#versions,
@@ -519,6 +523,7 @@ class NodeProcess implements StorageNode {
     for (const timer of this.#timers) timer.cancel();
     this.#registration.stop();
     this.#past.stop();
+    this.#background.stop();
     this.#opened?.housekeeping.stop();
     this.#opened?.diskGuard?.stop();
     this.#opened?.scrubber.stop();

@@ -1,6 +1,7 @@
 // The progress of one snapshot transfer, at either end: whether it has stalled, and how long it will still take.
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Healing } from "../host-api.ts";
+import type { ReplicationLimits } from "../limits.ts";
 
 /** The share of its duration so far for which a transfer may stall, because its repetition would cost more. */
 const stallShareMax = 0.25;
@@ -48,4 +49,9 @@ export class SnapshotProgress {
         : Math.round(((totalBytes - copiedBytes) * this.activeMs) / copiedBytes);
     return { source: "snapshot", copiedBytes, totalBytes, remainingMs };
   }
+}
+
+/** Returns the memory of one transfer: the chunks that may be in flight. */
+export function snapshotWindowBytesOf({ snapshotWindowChunks, snapshotChunkBytes }: ReplicationLimits): number {
+  return snapshotWindowChunks * snapshotChunkBytes;
 }

@@ -12,6 +12,7 @@ import type { NodeNames } from "@azimuth/cluster/map/node-names.ts";
 import { nodeReportTopic } from "@azimuth/cluster/control/node-report.ts";
 import { mapTopic } from "@azimuth/cluster/map/watch.ts";
 import type { RelayingTransport } from "@azimuth/cluster/relay/relaying-transport.ts";
+import type { BackgroundScheduler } from "@azimuth/foundation/background/scheduler.ts";
 import type { Partition } from "@azimuth/partition/partition.ts";
 import { createReadScheduler } from "@azimuth/partition/read-scheduler.ts";
 import type { PastStates } from "@azimuth/partition/past-states.ts";
@@ -63,6 +64,7 @@ export interface NodeContext {
   readonly storedMap: StoredMap;
   readonly names: NodeNames;
   readonly past: PastStates;
+  readonly background: BackgroundScheduler;
   readonly expired: ExpiredCounts;
   readonly versions: PeerVersions;
   readonly probes: Pick<NodeProbes, "reported">;
@@ -135,6 +137,7 @@ function wireHost(context: NodeContext, listener: ReplicaListener): NodeReplicat
     node: context.identity().number,
     clock,
     random: random.split("replication"),
+    background: context.background,
     declaredBytesOf: context.deps.declaredBytesOf,
     bytesOf: (group) => context.opened()?.replicas.get(group)?.storedBytes ?? 0,
     spareBytes: () => context.opened()?.diskGuard?.spareBytes,

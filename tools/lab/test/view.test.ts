@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import fc from "fast-check";
 import { bytesName } from "@azimuth/foundation/bytes.ts";
+import { encodeEntry } from "@azimuth/partition/entry-codec.ts";
 import { itemSpace, lockSpace } from "@azimuth/storage/keys/spaces.ts";
 import { walkRange } from "@azimuth/storage/walk-range.ts";
 import { parseLesson } from "../src/lessons/lesson.ts";
@@ -15,6 +16,7 @@ import { latest, Recording } from "../src/recording/recording.ts";
 import { defaultSettings as settings, type TimedAction } from "../src/run/experiment.ts";
 import { LabRun } from "../src/run/lab-run.ts";
 import { put, remove } from "../src/run/requests.ts";
+import { describeEntry, entryLabel } from "../src/view/entries.ts";
 import { placeLabels } from "../src/view/label-layout.ts";
 import { pictureAt } from "../src/view/picture-at.ts";
 import type { Picture } from "../src/view/picture.ts";
@@ -169,4 +171,15 @@ test("a term is defined where a lesson first uses it, unless the text defines it
   const names = (...texts: string[]): string[] => newTerms(texts).map(({ name }) => name);
   assert.deepEqual(names("A quorum has the entries of the **leader**."), ["quorum", "entry"]);
   assert.deepEqual(names("It has one entry.", "The entries survive a network partition."), ["network partition"]);
+});
+
+test("an entry with many items says how many are not shown", () => {
+  const effects = [1, 2, 3, 4, 5, 6].map(
+    (key) => ({ kind: "delete", key: Uint8Array.of(itemSpace, 0, 0, 0, 9, key) }) as const,
+  );
+  const counts = { epoch: 1, generation: 0, itemCountDelta: -6, itemBytesDelta: 0 };
+  const data = encodeEntry({ ...counts, expires: false, record: undefined, effects });
+  const entry = { index: 1, term: 1, kind: "normal", data } as const;
+  assert.match(entryLabel([], 1, entry), /^(delete an item, ){4}2 more$/);
+  assert.match(describeEntry([], 1, entry), /^It (deletes an item and ){4}makes 2 more changes\.$/);
 });

@@ -2,6 +2,7 @@
 // change the cluster map. In other groups an entry has effects: puts and deletes of engine keys, whose first byte tells
 // an item from a transaction's lock.
 import { toHex } from "@azimuth/foundation/bytes.ts";
+import { countText } from "@azimuth/foundation/text/words.ts";
 import { encodedItemToJson } from "@azimuth/model/encoded-item-json.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import { decodeEntry, type EntryEffect } from "@azimuth/partition/entry-codec.ts";
@@ -19,15 +20,14 @@ export function entryLabel(tables: readonly TableDefinition[], group: number, { 
   if (group === 0) return "change map";
   const { split, effects, indexWork } = decodeEntry(data);
   if (split !== undefined) return `split off P${split.child}`;
-  const labels = [itemSpace, lockSpace]
-    .flatMap((space) => effects.filter(({ key }) => key[0] === space))
-    .slice(0, effectsShownMax)
-    .map((effect) => {
-      const isPut = effect.kind === "put";
-      if (effect.key[0] === lockSpace) return isPut ? `lock ${itemText(tables, effect.key).name}` : "unlock";
-      const { name, value } = itemText(tables, effect.key, isPut ? effect.value : undefined);
-      return isPut ? `${name} = ${value}` : `delete ${name}`;
-    });
+  const visible = [itemSpace, lockSpace].flatMap((space) => effects.filter(({ key }) => key[0] === space));
+  const labels = visible.slice(0, effectsShownMax).map((effect) => {
+    const isPut = effect.kind === "put";
+    if (effect.key[0] === lockSpace) return isPut ? `lock ${itemText(tables, effect.key).name}` : "unlock";
+    const { name, value } = itemText(tables, effect.key, isPut ? effect.value : undefined);
+    return isPut ? `${name} = ${value}` : `delete ${name}`;
+  });
+  if (visible.length > effectsShownMax) labels.push(`${visible.length - effectsShownMax} more`);
   return labels.join(", ") || ((indexWork?.removed ?? 0) > 0 ? "index updated" : "no item changes");
 }
 
@@ -37,7 +37,9 @@ export function describeEntry(tables: readonly TableDefinition[], group: number,
   if (group === 0) return "It changes the map of tables, partitions and nodes.";
   const { split, effects, indexWork } = decodeEntry(data);
   if (split !== undefined) return `It splits the partition: from here on the second part belongs to P${split.child}.`;
-  const actions = effects.slice(0, effectsShownMax).flatMap((effect) => describeEffect(tables, effect));
+  const all = effects.flatMap((effect) => describeEffect(tables, effect));
+  const actions = all.slice(0, effectsShownMax);
+  if (all.length > effectsShownMax) actions.push(`makes ${countText(all.length - effectsShownMax, "more change")}`);
   if ((indexWork?.changes.length ?? 0) > 0) actions.push("queues a change for the index");
   if ((indexWork?.removed ?? 0) > 0) actions.push("takes changes that the index has acknowledged out of the queue");
   return actions.length === 0 ? "It updates the partition's own records." : `It ${actions.join(" and ")}.`;

@@ -155,3 +155,10 @@ test("an alarm that the drill did not watch is untested when its history is judg
     'Untested: "the alarm Errors" (the drill did not watch it).',
   );
 });
+
+test("JUnit gives the evidence of each passed assertion", async () => {
+  const verdict = buildVerdict(await passing());
+  const outputs = reportJunit(verdict).match(/<testcase [^>]*><system-out>[^<]*(checked|of|in) [1-9]/g);
+  assert.ok(verdict.assertions.length > 0);
+  assert.equal(outputs?.length, verdict.assertions.length);
+});

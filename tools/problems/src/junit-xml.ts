@@ -9,6 +9,8 @@ export interface JunitCase {
   /** The body of the failure. */
   readonly details?: string;
   readonly skipped?: string | undefined;
+  /** What a case that has passed has measured and checked. */
+  readonly evidence?: string | undefined;
   readonly durationMs?: number | undefined;
 }
 
@@ -47,11 +49,12 @@ export function junitXml({ title, name, began, durationMs, properties = {}, case
   ].join("\n");
 }
 
-function caseText({ name, failure, details, skipped, durationMs }: JunitCase, suite: string): string {
+function caseText({ name, failure, details, skipped, evidence, durationMs }: JunitCase, suite: string): string {
   const time = durationMs === undefined ? "" : ` time="${secondsText(durationMs)}"`;
   const open = `<testcase classname="${suite}" name="${attribute(name)}"${time}`;
   if (failure !== undefined) return `${open}>${resultText("failure", failure, details)}</testcase>`;
-  return skipped === undefined ? `${open}/>` : `${open}>${resultText("skipped", skipped, undefined)}</testcase>`;
+  if (skipped !== undefined) return `${open}>${resultText("skipped", skipped, undefined)}</testcase>`;
+  return evidence === undefined ? `${open}/>` : `${open}><system-out>${escaped(evidence)}</system-out></testcase>`;
 }
 
 /** Some readers show only the message and others only the body, so the body repeats a text that the message cuts. */

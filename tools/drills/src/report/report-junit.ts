@@ -5,9 +5,11 @@ import type { DrillVerdict } from "../judge/drill-verdict.ts";
 import { resilienceText } from "../measure/resilience/resilience.ts";
 import { problemLines } from "./problems/problem-text.ts";
 import { regionsSections } from "./regions/regions-text.ts";
-import { capacityLines } from "./report-wording.ts";
+import { actualText, capacityLines } from "./report-wording.ts";
 import { usersSections } from "./users/users-text.ts";
 import { summaryLines } from "./users/users-wording.ts";
+
+const junitMemberByResult = { failed: "failure", untested: "skipped", passed: "evidence" } as const;
 
 export function reportJunit(verdict: DrillVerdict): string {
   const { drill, seed, outcome, why, times, application, regions, users } = verdict;
@@ -52,10 +54,9 @@ export function reportJunit(verdict: DrillVerdict): string {
 /** Returns the tests of the assertions, the guarantees and the untested faults. */
 export function checkCases({ assertions, faults, guarantees }: DrillVerdict): readonly JunitCase[] {
   return [
-    ...assertions.map(({ name, result, actual }): JunitCase => ({
-      name,
-      failure: result === "failed" ? actual : undefined,
-      skipped: result === "untested" ? actual : undefined,
+    ...assertions.map((assertion): JunitCase => ({
+      name: assertion.name,
+      [junitMemberByResult[assertion.result]]: actualText(assertion),
     })),
     ...faults
       .filter(({ touched }) => touched === 0)

@@ -49,10 +49,15 @@ function baselineCase({ result, actual }: NonNullable<Comparison["baseline"]>[nu
 function mergedCases(runs: RunCases): readonly JunitCase[] {
   const all = runs.flatMap((cases, position) => cases.map((each) => ({ ...each, run: position + 1 })));
   return [...Map.groupBy(all, ({ name }) => name)].map(([name, results]) => {
-    const textOf = (member: "failure" | "skipped"): string | undefined =>
+    const textOf = (member: "failure" | "skipped" | "evidence"): string | undefined =>
       results.flatMap((each) => (each[member] === undefined ? [] : `run ${each.run}: ${each[member]}`)).join("\n") ||
       undefined;
     const failure = textOf("failure");
-    return { name, failure, skipped: failure === undefined ? textOf("skipped") : undefined };
+    return {
+      name,
+      failure,
+      skipped: failure === undefined ? textOf("skipped") : undefined,
+      evidence: textOf("evidence"),
+    };
   });
 }

@@ -78,3 +78,15 @@ export function isAccepted(
 export function commonest<Value>(values: readonly Value[]): Value | undefined {
   return [...Map.groupBy(values, (value) => value)].sort((one, other) => other[1].length - one[1].length)[0]?.[0];
 }
+
+/** Names the commonest cause, with its count unless all have it: "3 of them after a failed GetItem". */
+export function afterText(causes: readonly (string | undefined)[]): string | undefined {
+  const cause = commonest(causes.filter(Boolean));
+  const { length } = causes.filter((each) => each === cause);
+  return cause && `${length < causes.length ? `${length} of them ` : ""}after ${cause}`;
+}
+
+/** Returns the commonest value, such as "404" if all are the same, or else "most often 404". */
+export function commonestText(values: readonly (string | number | undefined)[]): string {
+  return `${new Set(values).size > 1 ? "most often " : ""}${commonest(values)}`;
+}

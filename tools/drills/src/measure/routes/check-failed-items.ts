@@ -1,6 +1,6 @@
 // Looks at what failed requests have left in DynamoDB. A request that was refused although all of it is stored has
 // misled its user. One that has left only some of its items is a warning, because another attempt may complete it.
-import { commonest, isAccepted, type CheckContext, type Symptom } from "./check-context.ts";
+import { commonest, commonestText, isAccepted, type CheckContext, type Symptom } from "./check-context.ts";
 import type { ItemState, Route } from "./item-states.ts";
 import { partsOfState } from "./show-operation.ts";
 
@@ -48,7 +48,8 @@ export function checkFailedItems(
   const isOneCall = new Set(normal.trace.writes.map(({ began }) => began)).size === 1;
   const mayLackWrites = ({ trace }: ItemState): boolean =>
     !isOneCall || trace.values.length >= normal.trace.values.length;
-  const statusOf = (members: readonly ItemState[]) => commonest(members.map(({ trace }) => trace.last.status));
+  const incomplete = partial.filter(mayLackWrites);
+  const statusOf = (members: readonly ItemState[]) => commonestText(members.map(({ trace }) => trace.last.status));
   return [
     ...finding(explained, {
       type: "wrong",
@@ -64,10 +65,10 @@ export function checkFailedItems(
         `were refused with ${statusOf(repeated)} when their users repeated them, because an earlier attempt ` +
         "had been stored. Those users were never told of a success.",
     }),
-    ...finding(partial.filter(mayLackWrites), {
+    ...finding(incomplete, {
       type: "never completed",
       level: "warning",
-      message: `failed after only some of their writes, and left ${commonest(partial.map(lackOf))}.`,
+      message: `failed after only some of their writes, and left ${commonestText(incomplete.map(lackOf))}.`,
     }),
   ];
 }

@@ -5,7 +5,7 @@
 import type { UserRequest } from "@azimuth/zonal-service/evidence.ts";
 import { temporaryStatuses } from "../../evidence/samples/sample.ts";
 import { explainedCountMin, explainedShareMin, steadyCountMin } from "../../spec/thresholds.ts";
-import { commonest, isAccepted, type CheckContext, type Symptom } from "./check-context.ts";
+import { afterText, commonest, isAccepted, type CheckContext, type Symptom } from "./check-context.ts";
 import { concentrationTestOf, placed, runsOf, runsUnderFaults } from "./runs.ts";
 
 export function checkRefusals(context: CheckContext): readonly Symptom[] {
@@ -70,7 +70,7 @@ function judge(
     attributes: ["(status)"],
     count: members.length,
     of,
-    message: `${members.length} of ${of} ${normal.name} got ${got} after ${cause}; ${contrast}.`,
+    message: `${members.length} of ${of} ${normal.name} got ${got} ${afterText(causes)}; ${contrast}.`,
     normal: { attempts: [normal] },
     examples: members.filter((_, position) => causes[position] === cause).map((request) => ({ attempts: [request] })),
   };

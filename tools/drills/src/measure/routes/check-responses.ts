@@ -17,7 +17,14 @@ import {
   steadyCountMin,
 } from "../../spec/thresholds.ts";
 import { exitedStates } from "../users/instance-activity.ts";
-import { commonest, isAccepted, type CheckContext, type CheckResult, type Symptom } from "./check-context.ts";
+import {
+  afterText,
+  commonest,
+  isAccepted,
+  type CheckContext,
+  type CheckResult,
+  type Symptom,
+} from "./check-context.ts";
 import { Norm, type Difference } from "./differences.ts";
 import { concentrationTestOf, placed, runsOf, runsUnderFaults, type Placed } from "./runs.ts";
 
@@ -252,14 +259,19 @@ function describe(
       .sort((one, other) => Number(other.kind === "loss") - Number(one.kind === "loss"))
       .slice(0, differencesShown);
   const [shown, route] = [shownOf(example), normal.name];
-  const found = listText(shown.map((each) => each.found).filter(Boolean));
+  const foundIn = (request: Answered): string =>
+    listText(
+      shownOf(request)
+        .map((each) => each.found)
+        .filter(Boolean),
+    );
+  const found = foundIn(example);
+  const isVaried = requests.some((request) => request.status !== example.status || foundIn(request) !== found);
   const usual = listText(shown.map((each) => each.usual));
   const when =
     example.attempt > 1 && !example.isRead
       ? "when their users repeated them"
-      : cause === undefined
-        ? "during the faults"
-        : `after ${cause}`;
+      : (afterText(causes) ?? "during the faults");
   return {
     type: "wrong",
     level,
@@ -269,16 +281,12 @@ function describe(
     of,
     attributes: [...new Set(members.map(({ difference }) => difference.path))],
     message:
-      `${requests.length} of ${of} ${route} got ${example.status}${found && ` with ${found}`}, ${when}; ` +
-      `in the steady state each had ${usual}.`,
+      `${requests.length} of ${of} ${route} got${isVaried ? ", for example," : ""} ${example.status}` +
+      `${found && ` with ${found}`}, ${when}; in the steady state each had ${usual}.`,
     normal: { attempts: [normal], content: usual },
     examples: [...new Set([example, ...requests])].map((request) => ({
       attempts: [request],
-      content: listText(
-        shownOf(request)
-          .map((each) => each.found)
-          .filter(Boolean),
-      ),
+      content: foundIn(request),
     })),
   };
 }

@@ -3,7 +3,7 @@
 // Requests are lost where their own evidence says so, and otherwise the check is undecided.
 import { percentileOf } from "@azimuth/runs/measures/percentile.ts";
 import type { UserRequest } from "@azimuth/zonal-service/evidence.ts";
-import { commonest, isAccepted, type CheckContext, type Symptom } from "./check-context.ts";
+import { commonest, commonestText, isAccepted, type CheckContext, type Symptom } from "./check-context.ts";
 import { comparerOf, isAnswered } from "./check-responses.ts";
 import type { ItemState } from "./item-states.ts";
 import { addressOf } from "./item-writes.ts";
@@ -166,7 +166,7 @@ function describeLoss(
     count: lost.length,
     of: states.length,
     message: [
-      `${lost.length} of ${states.length} ${name} got ${commonest(lost.map(({ trace }) => trace.last.status))}, ` +
+      `${lost.length} of ${states.length} ${name} got ${commonestText(lost.map(({ trace }) => trace.last.status))}, ` +
         `and left no item in ${table}.`,
       ...(failed.length > 0 ? [`${following} followed ${problem}.`] : []),
       ...(unsent.length > 0 ? [`No write of ${unsent.length} reached DynamoDB.`] : []),

@@ -4,7 +4,7 @@
 import { listText } from "@azimuth/foundation/text/words.ts";
 import { isDenial, type UserRequest, type VerifyingRead } from "@azimuth/zonal-service/evidence.ts";
 import { aftermathMs } from "../../spec/thresholds.ts";
-import { commonest, isAccepted, type CheckContext, type Symptom } from "./check-context.ts";
+import { afterText, isAccepted, type CheckContext, type Symptom } from "./check-context.ts";
 import type { Verification } from "./route-finding.ts";
 
 export interface Verified {
@@ -147,7 +147,7 @@ export function findVerificationFindings(
         type: "wrong",
         level: "error",
         of: stale.of,
-        message: `reads right after ${route} denied that write, after ${stale.failure}. ${example(stale.failed)}`,
+        message: `reads right after ${route} denied that write, ${stale.failure}. ${example(stale.failed)}`,
       }),
     ];
   });
@@ -205,15 +205,15 @@ function findStaleReads({ times, impairments }: CheckContext, all: readonly Veri
   const countSteady = (some: typeof answered): number =>
     some.filter(({ read }) => read.ended < times.faultsBegan).length;
   const isUsual = countSteady(members) > 0 && 2 * countSteady(members) >= countSteady(answered);
-  const cause = commonest(
-    members.flatMap(({ read }) => impairments.badSourceIn(read) ?? impairments.badCallIn(read.instance, read) ?? []),
+  const cause = afterText(
+    members.map(({ read }) => impairments.badSourceIn(read) ?? impairments.badCallIn(read.instance, read)),
   );
   return {
     failed,
-    failure: commonest(failed.map(failureOf)),
+    failure: afterText(failed.map(failureOf)),
     members,
     of: answered.length,
     level: isUsual && !isImmediate ? ("warning" as const) : ("error" as const),
-    cause: isUsual ? ", also in the steady state" : cause === undefined ? "" : `, after ${cause}`,
+    cause: isUsual ? ", also in the steady state" : cause === undefined ? "" : `, ${cause}`,
   };
 }

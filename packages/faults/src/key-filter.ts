@@ -35,6 +35,13 @@ export function matchesKey(filter: KeyFilter, { partition, sort }: KeyTexts): bo
   return partition === key && partition.startsWith(keyPrefix) && sort === sortKey;
 }
 
+/** `text` is a key in DynamoDB's JSON. `names` are those of its table's partition key and sort key. */
+export function matchesKeyText(filter: KeyFilter, text: string, names: readonly (string | undefined)[]): boolean {
+  const key = JSON.parse(text) as Readonly<Record<string, Readonly<Record<string, string>>>>;
+  const [partition, sort] = names.map((name = "") => Object.values(key[name] ?? {})[0]);
+  return partition !== undefined && matchesKey(filter, { partition, sort });
+}
+
 /** Returns whether a fault affects the same keys again and again, and spares the others. */
 export function selectsKeys(fault: KeyFilter & { readonly kind: string; readonly shareOf?: string }): boolean {
   return namesKeys(fault) || fault.shareOf === "keys";

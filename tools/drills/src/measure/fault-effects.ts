@@ -4,7 +4,7 @@ import { mayAffect, type RequestOutline } from "@azimuth/faults/affected-request
 import type { Fault } from "@azimuth/faults/fault.ts";
 import { isNetworkFault, isReplicationFault, isResponseFault } from "@azimuth/faults/fault-names.ts";
 import { doesNothing, isInstant, propertiesOf, stopsRouters } from "@azimuth/faults/fault-properties.ts";
-import { matchesKey, namesKeys, type KeyFilter } from "@azimuth/faults/key-filter.ts";
+import { matchesKeyText, namesKeys, type KeyFilter } from "@azimuth/faults/key-filter.ts";
 import { injectedEffect } from "@azimuth/faults/legacy-names.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
@@ -144,11 +144,7 @@ function hasKey(filter: KeyFilter, request: RequestRecord, tables: EffectEvidenc
     const schema = tables.get(tableKey(request.region, name))?.key;
     return (
       schema === undefined ||
-      request.keys.some((text) => {
-        const key = JSON.parse(text) as Readonly<Record<string, Readonly<Record<string, string>>>>;
-        const [partition, sort] = [schema.partition, schema.sort].map((part) => part && key[part.name]?.[part.type]);
-        return partition !== undefined && matchesKey(filter, { partition, sort });
-      })
+      request.keys.some((text) => matchesKeyText(filter, text, [schema.partition.name, schema.sort?.name]))
     );
   });
 }

@@ -4,7 +4,7 @@
 import { mayAffect } from "@azimuth/faults/affected-requests.ts";
 import { isRequestFault, isResponseFault, type RequestFault } from "@azimuth/faults/fault-names.ts";
 import { doesNothing, propertiesOf } from "@azimuth/faults/fault-properties.ts";
-import { matchesKey, namesKeys } from "@azimuth/faults/key-filter.ts";
+import { matchesKeyText, namesKeys } from "@azimuth/faults/key-filter.ts";
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import { injectedEffect } from "@azimuth/faults/legacy-names.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
@@ -109,11 +109,7 @@ export class FaultEvidence {
   #affects(fault: ResponseFault, request: RequestRecord): boolean {
     const { operation, keys, tables } = request;
     const hasKey = (text: string): boolean =>
-      tables.some((table) => {
-        const key = JSON.parse(text) as Readonly<Record<string, Readonly<Record<string, string>>>>;
-        const [partition, sort] = (this.#tables[table] ?? []).map((name = "") => Object.values(key[name] ?? {})[0]);
-        return partition !== undefined && matchesKey(fault, { partition, sort });
-      });
+      tables.some((table) => matchesKeyText(fault, text, this.#tables[table] ?? []));
     return (
       injectedEffect(request) === effectOf(fault) &&
       (fault.operation ?? operation) === operation &&

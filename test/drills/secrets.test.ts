@@ -31,7 +31,7 @@ const textByFile = {
     run: `${program} forever`,
     ...timing,
     steps,
-    variants: [{ name: "one" }, { name: "two", env: { API_TOKEN: "marked-variant1" } }],
+    variants: [{ name: "one" }, { name: "two marked-variant1", env: { API_TOKEN: "marked-variant1" } }],
     repeat: 1,
   }),
   "search.yaml": JSON.stringify({
@@ -93,7 +93,8 @@ function openProject(context: TestContext) {
         [],
         printed,
       );
-      const texts = { printed, ...more, ...Object.fromEntries(written.map((file) => [file, read(file)])) };
+      const contents = Object.fromEntries(written.map((file) => [file, read(file)]));
+      const texts = { printed, names: written.join(" "), ...more, ...contents };
       // "bWFya2Vk" is "marked" in Base64.
       const leaks = Object.entries(texts).flatMap(([name, text]) =>
         (/.{0,40}(marked|bWFya2Vk).{0,40}/.exec(text)?.slice(0, 1) ?? []).map((found) => `${name}: ${found}`),

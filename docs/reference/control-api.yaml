@@ -31,6 +31,7 @@ x-internal-routes:
   - GET /api/operations/latest
   - GET /api/signals
   - GET /api/capacity
+  - GET /api/capacity/processes
   - GET /api/nodes
   - POST /api/nodes
   - POST /api/node-check

@@ -133,6 +133,7 @@ test("no route gives a guest a key, an item or the root key", async () => {
     "GET /api/history",
     "GET /api/faults",
     "GET /api/capacity",
+    "GET /api/capacity/processes",
     "POST /api/events",
     "POST /api/heat",
     "POST /api/locate",

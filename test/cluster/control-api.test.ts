@@ -309,7 +309,9 @@ test("a verdict says so if the load exceeded a capacity that was not enforced, a
   let id = await observe();
   await api.post("/api/faults", { kind: "responses", effect: "late", ms: 1 });
   const isOver = async () =>
-    JSON.stringify(await (await fetch(`${cluster.console}/api/capacity`)).json()).includes("TableWriteProvisioned");
+    JSON.stringify(await (await fetch(`${cluster.console}/api/capacity/processes`)).json()).includes(
+      "TableWriteProvisioned",
+    );
   do await db.putItem({ TableName: "Small", Item });
   while (!(await isOver()));
   const { result, text } = await verdictOf(id);

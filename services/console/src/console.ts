@@ -9,6 +9,7 @@
 //   GET  /api/signals  a SignalsView: the alerts, their runbook, and the charts of the last ten minutes
 //   GET  /api/status   a ClusterStatus;  GET /api/service  only its `service`
 //   GET  /api/capacity  a CapacityReport: what tables have used; with `sentences` on exceeded limits
+//   GET  /api/capacity/processes  a CapacityReading: the counters of each process of all regions, for a drill
 //   POST /api/events { after? } → an EventList: the events with a greater id
 //   POST /api/heat { table?, minutes? } → a HeatMap: what partitions served over time, and their splits
 //   POST /api/locate   { table, key?, sortKey?, join? } → a KeyLocation: the key's partition and replicas, the ring
@@ -35,6 +36,7 @@
 // incident/incident-routes.ts has the routes of mystery incidents.
 // control/control-api.ts has the routes for test suites, and docs/reference/control-api.yaml describes the public ones.
 // A new route needs an entry in sharing/guest-routes.ts. Concurrent status requests share one poll of the processes.
+import { readCapacity } from "@azimuth/drills/evidence/consumed-capacity.ts";
 import { collectArrivals, collectBacklogs } from "@azimuth/drills/run/regions/collect-replication.ts";
 import { createAwakeClock } from "@azimuth/foundation/awake-clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
@@ -301,6 +303,7 @@ function allReads(deps: ConsoleDeps, config: ConsoleConfig, parts: ConsoleParts)
       const report = await collectCapacity(deps.fetchJson, config);
       return { status: 200, body: { ...report, sentences: capacityMessages(report) } };
     },
+    "/api/capacity/processes": async () => ({ status: 200, body: await readCapacity(deps.fetchJson, config) }),
     "/api/nodes": () => listCopies(deps.fetchJson, nodeSourcesOf(config)),
     "/api/operations": async () => ({ status: 200, body: await watch.operations(false) }),
     "/api/operations/latest": async () => ({ status: 200, body: await watch.operations(true) }),

@@ -19,10 +19,6 @@ export function partitionReport(counts: Partial<PartitionUsage>): CapacityReport
 }
 
 export function readingOf(reportByName: Readonly<Record<string, CapacityReport>>): CapacityReading {
-  const sources = Object.entries(reportByName).map(([name, report]) => ({
-    name,
-    report,
-    ...(name === "console" && { isSum: true as const }),
-  }));
+  const sources = Object.entries(reportByName).map(([name, report]) => ({ name, report }));
   return { tables: undefined, sources };
 }

@@ -20,9 +20,6 @@ test("a process that restarts, or that does not respond at first, adds nothing f
   assert.equal(countOf({ a: tableReport(70) }, { a: tableReport(80) }, { a: tableReport(3) }), 13);
   assert.equal(countOf({ a: tableReport(70) }, {}, { a: tableReport(72) }), 2);
   assert.equal(countOf({}, { a: tableReport(70) }, { a: tableReport(71) }), 1);
-  const sum = (count: number, ...problems: string[]) => ({ console: { ...tableReport(count), problems } });
-  assert.equal(countOf(sum(70), sum(20, "b is missing"), sum(75)), 5);
-  assert.equal(countOf(sum(20, "b is missing"), sum(70)), undefined);
 });
 
 test("a partition's excess counts for its table or index", () => {

@@ -32,6 +32,7 @@ export const routesByGuestAccess = {
     "GET /api/operations",
     "GET /api/operations/latest",
     "GET /api/capacity",
+    "GET /api/capacity/processes",
     "POST /api/heat",
     "POST /api/locate",
     "GET /api/incident",

@@ -6,6 +6,7 @@ import {
   type TableOrIndexUsage,
 } from "@azimuth/operator/capacity-report.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";
+import { allNodesOf, type RegionalMembers } from "@azimuth/operator/regions/region-sources.ts";
 
 export interface ConsumedCapacity {
   readonly readUnits: number;
@@ -18,8 +19,8 @@ type Counters = readonly TableOrIndexUsage[];
 export interface CapacityReading {
   /** Those of the routers of all regions, or undefined if one is missing. */
   readonly tables: Counters | undefined;
-  /** Those of each process that responded, or the console's sum of all. */
-  readonly sources: readonly { readonly name: string; readonly report: CapacityReport; readonly isSum?: true }[];
+  /** Those of each process that responded. */
+  readonly sources: readonly { readonly name: string; readonly report: CapacityReport }[];
 }
 
 /** Returns undefined if a reading is missing, or if a counter began anew, as when its table was deleted. */
@@ -35,14 +36,17 @@ export function consumedBetween(before?: Counters, after?: Counters): ConsumedCa
 }
 
 /** Reads each process separately, so that the restart of one does not hide the counts of the others. */
-export async function readCapacity(fetchJson: FetchJson, cluster: CapacitySources): Promise<CapacityReading> {
+export async function readCapacity(
+  fetchJson: FetchJson,
+  cluster: RegionalMembers & CapacitySources,
+): Promise<CapacityReading> {
   const read = async (name: string, members: Partial<CapacitySources>) => ({
     name,
     report: await collectCapacity(fetchJson, { routers: [], nodes: [], timeoutMs: cluster.timeoutMs, ...members }),
   });
   const [routers, nodes] = await Promise.all([
     Promise.all(cluster.routers.map((router) => read(router.name, { routers: [router] }))),
-    Promise.all(cluster.nodes.map((node) => read(node.name, { nodes: [node] }))),
+    Promise.all(allNodesOf(cluster).map((node) => read(node.name, { nodes: [node] }))),
   ]);
   const hasResponded = ({ report }: { report: CapacityReport }): boolean => report.problems.length === 0;
   return {

@@ -37,13 +37,10 @@ function risesOf([first, ...later]: CapacityReading["sources"]): readonly Counte
   const idOf = ({ table, index, partition, reason }: Counter) => JSON.stringify([table, index, partition, reason]);
   const countById = new Map(countersOf(first.report).map((counter) => [idOf(counter), counter.count]));
   const rises: Counter[] = [];
-  for (const { report, isSum } of later) {
-    // A process that is missing only from the first sum would add all that it had counted before the drill.
-    if (!first.report.problems.every((problem) => report.problems.includes(problem))) continue;
+  for (const { report } of later) {
     for (const counter of countersOf(report)) {
       const before = countById.get(idOf(counter)) ?? 0;
-      // A sum also falls while a process does not respond, but a single counter only when it begins anew.
-      if (isSum && counter.count < before) continue;
+      // A counter falls only when it begins anew.
       const count = counter.count < before ? counter.count : counter.count - before;
       if (count > 0) rises.push({ ...counter, count });
       countById.set(idOf(counter), counter.count);

@@ -5,7 +5,6 @@ import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import { listedFaults } from "@azimuth/operator/agents/listed-faults.ts";
-import type { CapacityReport } from "@azimuth/operator/capacity-report.ts";
 import { sendClaimToAgents, type Claim } from "@azimuth/operator/agents/claim.ts";
 import { collectRequests, keepRequests, type RecordSources } from "@azimuth/operator/collect-requests.ts";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
@@ -16,7 +15,6 @@ import type { OutsideFaults } from "@azimuth/faults/outside-fault.ts";
 import { moveLeader, type LeaderMove } from "@azimuth/operator/operations/move-leader.ts";
 import { listCopies, requestNodeAction } from "@azimuth/operator/node-actions.ts";
 import { timelineOfConsole } from "@azimuth/operator/operations/operation-timeline.ts";
-import { allNodesOf } from "@azimuth/operator/regions/region-sources.ts";
 import type { RecordedArrivals, ReplicationReport } from "@azimuth/operator/replication-report.ts";
 import type { RecordedRequests } from "@azimuth/operator/request-record.ts";
 import { endFaults, listFaults, sendFault } from "@azimuth/operator/send-fault.ts";
@@ -30,7 +28,7 @@ import {
   type OperationApi,
 } from "@azimuth/runs/cluster/operation-access.ts";
 import { sleep } from "@azimuth/harness/sleep.ts";
-import { readCapacity } from "../evidence/consumed-capacity.ts";
+import { readCapacity, type CapacityReading } from "../evidence/consumed-capacity.ts";
 import type { RegionAccess, RegionLayout } from "../evidence/region-access.ts";
 import type { AdminDeps, ClusterDeps, DrillDeps, Injected } from "./drill-deps.ts";
 import { collectEndedFaults, readEndedFaults } from "./ended-faults.ts";
@@ -96,8 +94,7 @@ export function adminDepsOfCluster(outside: OutsideDeps, cluster: ReachableClust
     heal: () => endFaults(faultDeps, faultSources),
     keepRequests: (forMs) => keepRequests(fetchJson, recordSources, "full", forMs),
     readRequests: (after, limit) => collectRequests(fetchJson, recordSources, after, limit),
-    readUsage: () =>
-      readCapacity(fetchJson, { routers: cluster.routers, nodes: allNodesOf(cluster), timeoutMs: statusTimeoutMs }),
+    readUsage: () => readCapacity(fetchJson, { ...cluster, timeoutMs: statusTimeoutMs }),
     regions: {
       layout: async () => layoutOf(cluster),
       readArrivals: (after, limit) => collectArrivals(fetchJson, recordSources, after, limit),
@@ -135,12 +132,8 @@ export function depsOfConsole(outside: OutsideDeps, console: string, service: Se
       readRequests: async (after) =>
         listAt((await callApi("record", { after, pages: "short" })).body, "records") as RecordedRequests[],
       async readUsage() {
-        const [capacity, { body: status }] = await Promise.all([callApi("capacity"), callApi("status")]);
-        if (capacity.status !== 200) return { tables: undefined, sources: [] };
-        const report = capacity.body as CapacityReport;
-        // The console reports only the first region.
-        const isComplete = report.problems.length === 0 && listAt(status, "regions").length <= 1;
-        return { tables: isComplete ? report.tables : undefined, sources: [{ name: "console", report, isSum: true }] };
+        const { status, body } = await callApi("capacity/processes");
+        return status === 200 ? (body as CapacityReading) : { tables: undefined, sources: [] };
       },
       regions: {
         layout: async () => layoutOf((await callApi("status")).body as ClusterStatus),

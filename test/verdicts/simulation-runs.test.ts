@@ -7,6 +7,7 @@ import { clientWith, runScript } from "../drills/script-folder.ts";
 
 const brief = { cluster: { partitions: 1 }, load: { kv: 20, keys: 4 }, steady: "1s", recovery: "1s" };
 const errors = { fault: "responses", effect: "InternalServerError", for: "1s" };
+const lateKey = { ...errors, effect: "late", ms: 3_500, key: "drill-kv-3", for: "4s" };
 const impatient = { kv: 20, keys: 4, retries: 0 };
 /** The load has no request from the end of the steady state until the recovery. */
 const pausing = { kv: { "0s": 20, "0.5s": 20, "0.6s": 0, "2.1s": 0, "2.2s": 20 } };
@@ -48,11 +49,25 @@ const cases: readonly (readonly [name: string, fields: object, outcome: string, 
     /No step/,
   ],
   ["such a fault beside another", { steps: [{ ...errors, key: "a", optional: true }, errors] }, "passed"],
-  [
-    "one key whose responses are late",
-    { steps: [{ ...errors, effect: "late", ms: 3_500, key: "drill-kv-3", for: "4s" }], assertions: [{ outage: "2s" }] },
-    "failed",
-  ],
+  ...["outage", "writeOutageMs"].flatMap((name): typeof cases => {
+    const fields = (...steps: readonly object[]) => ({
+      load: { kv: 20, keys: 4, reads: "0%" },
+      steps,
+      assertions: [{ [name]: "2s" }],
+    });
+    const slowDisk = { at: "0s", fault: "slow-disk", target: "node-1", ms: 5, for: "1s" };
+    return [
+      [`${name} with one key whose responses are late`, fields(lateKey), "failed"],
+      [`${name} with such a key beside a fault of the cluster`, fields({ ...lateKey, at: "0s" }, slowDisk), "failed"],
+      [`${name} with a key that is late for less than the limit`, fields({ ...lateKey, ms: 500 }), "passed"],
+      [
+        `${name} with a late key that gets too few calls`,
+        { ...fields({ ...lateKey, for: "8s" }), load: { kv: 1, keys: 4, reads: "0%" }, steady: "10s" },
+        "none",
+        /untested/,
+      ],
+    ];
+  }),
   ["a delay of 0 ms", { steps: [{ fault: "delay", target: "az-1", ms: 0, for: "1s" }] }, "none", noRequest],
   ["a response that is 0 ms late", { steps: [{ ...errors, effect: "late", ms: 0 }] }, "none", noRequest],
   [

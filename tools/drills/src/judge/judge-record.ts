@@ -7,9 +7,10 @@ import { tableInputOf, type Tables } from "@azimuth/runs/loads/load.ts";
 import { findDoubt } from "@azimuth/runs/measures/bound-doubts.ts";
 import { checkBound } from "@azimuth/runs/measures/bounds.ts";
 import { untested, type CheckedAssertion } from "@azimuth/runs/measures/checked-assertion.ts";
+import { mayBeDelayed } from "@azimuth/runs/measures/delayed-keys.ts";
 import { measureRecord, type Measured } from "@azimuth/runs/measures/measure-record.ts";
 import type { ItemKey, RecordedAttempt, RecordedRequest } from "@azimuth/runs/record/recorded-request.ts";
-import type { Period, RunRecord } from "@azimuth/runs/record/run-record.ts";
+import type { Period, RunRecord, StepSpan } from "@azimuth/runs/record/run-record.ts";
 import type { DrillTimes } from "../evidence/drill-times.ts";
 import type { Call } from "../evidence/traffic/calls.ts";
 import { segmentsOf } from "../evidence/traffic/segments.ts";
@@ -138,7 +139,7 @@ export function needsRouterLog(assertion: Assertion): boolean {
 }
 
 /** Returns a request as the routers' logs would show it. */
-function callOf(request: RecordedRequest, number: number, log: RouterLog, faults: readonly Period[]): Call {
+function callOf(request: RecordedRequest, number: number, log: RouterLog, faults: readonly StepSpan[]): Call {
   const { operation, tables, items, began, ended, attempts } = request;
   const [client, keys, invocation] = ["load", items.map(({ key }) => key), String(number)];
   const partitions = items.flatMap((item) => {
@@ -171,6 +172,7 @@ function callOf(request: RecordedRequest, number: number, log: RouterLog, faults
       ...(partitions.length === keys.length && { partitions }),
       ...(request.isConsistent && keys.length > 0 && { input: '{"ConsistentRead":true}' }),
       ...(isInjected && serializeEffect("unknown")),
+      ...(mayBeDelayed(attempt, faults) && { mayBeDelayed: true }),
     })),
   };
 }

@@ -1,22 +1,38 @@
 // Finds the keys whose calls waited because a fault delayed their responses. A random share of the requests also meets
 // one key several times in a row, so a series of delays must pass the same test as a series of failures. Other slow
 // calls do not count, because a large query or a busy machine makes no key unavailable.
-import { findUnavailableKeys, type KeyAttempt, type KeyOutage } from "@azimuth/runs/measures/unavailable-keys.ts";
-import { findUnservedPeriods } from "@azimuth/runs/measures/unserved-periods.ts";
-import type { Timed } from "../../evidence/drill-times.ts";
-import { outageMsMin } from "../../spec/thresholds.ts";
-import { durationOf } from "../raised-latency.ts";
-import { resultOf, type Waiting } from "./table-accesses.ts";
+import { propertiesOf } from "@azimuth/faults/fault-properties.ts";
+import { selectsKeys } from "@azimuth/faults/key-filter.ts";
+import type { Period, StepSpan } from "../record/run-record.ts";
+import { durationOf } from "./arithmetic.ts";
+import { outageMsMin } from "./outage-thresholds.ts";
+import { findUnavailableKeys, type KeyAttempt, type KeyOutage } from "./unavailable-keys.ts";
+import { findUnservedPeriods, type UnservedPeriod } from "./unserved-periods.ts";
 
 export interface DelayableAttempt extends KeyAttempt {
   /** Whether it succeeded only after an injected delay. */
   readonly isDelayed: boolean;
 }
 
+export type Wait = UnservedPeriod<DelayableAttempt>;
+
 export interface DelayedKeys {
-  readonly outages: readonly (KeyOutage & Waiting)[];
+  readonly outages: readonly (KeyOutage & Wait)[];
   /** All periods in which a key had a delayed attempt and no success, also those that chance can explain. */
-  readonly waits: readonly (Timed & Waiting)[];
+  readonly waits: readonly Wait[];
+}
+
+export function delaysOf(fault: Parameters<typeof selectsKeys>[0]): StepSpan["delays"] {
+  if (propertiesOf(fault).delays !== "responses") return undefined;
+  return selectsKeys(fault) ? "keys" : "requests";
+}
+
+/** A client cannot see which responses a fault has delayed, so each slow one counts while such a fault is active. */
+export function mayBeDelayed(attempt: Period, steps: readonly StepSpan[]): boolean {
+  return (
+    durationOf(attempt) >= outageMsMin &&
+    steps.some(({ delays, began, ended }) => delays !== undefined && began <= attempt.ended && ended >= attempt.began)
+  );
 }
 
 export function findDelayedKeys(attempts: readonly DelayableAttempt[]): DelayedKeys {
@@ -40,8 +56,8 @@ export function findDelayedKeys(attempts: readonly DelayableAttempt[]): DelayedK
 }
 
 /** `attempts` are those of one key. */
-function findWaits(attempts: readonly DelayableAttempt[]): DelayedKeys["waits"] {
-  return findUnservedPeriods(attempts, () => false)
-    .filter((period) => durationOf(period) >= outageMsMin && period.requests.some(({ isDelayed }) => isDelayed))
-    .map(({ began, ended, requests }) => ({ began, ended, ...resultOf(requests) }));
+function findWaits(attempts: readonly DelayableAttempt[]): readonly Wait[] {
+  return findUnservedPeriods(attempts, () => false).filter(
+    (period) => durationOf(period) >= outageMsMin && period.requests.some(({ isDelayed }) => isDelayed),
+  );
 }

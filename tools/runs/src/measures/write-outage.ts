@@ -3,11 +3,14 @@
 import type { RecordedRequest } from "../record/recorded-request.ts";
 import type { Evidence, Period, Schedule } from "../record/run-record.ts";
 import { durationOf, maxOf } from "./arithmetic.ts";
+import { findDelayedKeys, mayBeDelayed, type DelayableAttempt } from "./delayed-keys.ts";
 import { never } from "./measure.ts";
 import { findUnavailableKeys, type KeyOutage } from "./unavailable-keys.ts";
 import { findUnservedPeriods } from "./unserved-periods.ts";
 
-export function writeOutageOf(record: Schedule & Pick<Evidence, "requests" | "partitionOf" | "events">): number | null {
+type Writes = Schedule & Pick<Evidence, "requests" | "partitionOf">;
+
+export function writeOutageOf(record: Writes & Pick<Evidence, "events">): number | null {
   const {
     requests,
     partitionOf,
@@ -28,25 +31,25 @@ export function writeOutageOf(record: Schedule & Pick<Evidence, "requests" | "pa
       periods.filter((period) => period.partition === partition),
     ),
   );
-  const ofKeys = outagesOfKeys(requests, partitionOf).filter(({ isDoubtful }) => !isDoubtful);
+  const ofKeys = outagesOfKeys(attemptsOf(record)).filter(({ isDoubtful }) => !isDoubtful);
   return maxOf([...ofPartitions, ...ofKeys.map(durationOf)]);
 }
 
-export function doubtOfWriteOutage(
-  { requests, partitionOf, times }: Schedule & Pick<Evidence, "requests" | "partitionOf">,
-  msMax: number,
-): string | undefined {
-  const measured = requests.filter(({ ended }) => ended >= times.measuredFrom);
-  return outagesOfKeys(measured, partitionOf).some((outage) => durationOf(outage) > msMax)
+export function doubtOfWriteOutage(record: Writes, msMax: number): string | undefined {
+  const requests = record.requests.filter(({ ended }) => ended >= record.times.measuredFrom);
+  const attempts = attemptsOf({ ...record, requests });
+  const waits = record.steps.some(({ delays }) => delays === "keys") ? findDelayedKeys(attempts).waits : [];
+  return [...outagesOfKeys(attempts), ...waits].some((period) => durationOf(period) > msMax)
     ? "the writes were too few to tell whether a key was unavailable for longer"
     : undefined;
 }
 
-function outagesOfKeys(
-  requests: readonly RecordedRequest[],
-  partitionOf: Evidence["partitionOf"],
-): readonly KeyOutage[] {
-  const attempts = requests
+function outagesOfKeys(attempts: readonly DelayableAttempt[]): readonly KeyOutage[] {
+  return [...findUnavailableKeys(attempts).outages, ...findDelayedKeys(attempts).outages];
+}
+
+function attemptsOf({ requests, partitionOf, steps }: Writes): readonly DelayableAttempt[] {
+  return requests
     .filter(({ kind }) => kind === "write")
     .flatMap(({ operation, items, attempts: own }) => {
       const itemByKey = new Map(items.map((item) => [`${item.table} ${item.key}`, item]));
@@ -57,9 +60,9 @@ function outagesOfKeys(
         keys,
         operation,
         hasSucceeded: outcome === "completed",
+        isDelayed: outcome === "completed" && mayBeDelayed({ began, ended }, steps),
       }));
     });
-  return findUnavailableKeys(attempts).outages;
 }
 
 /** Returns the longest outage of one partition. */

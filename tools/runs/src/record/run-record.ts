@@ -74,6 +74,8 @@ export interface Period {
 export interface StepSpan {
   readonly description: string;
   readonly isFault: boolean;
+  /** Present for a fault that delays responses: those of certain keys, or of any requests. */
+  readonly delays?: "keys" | "requests" | undefined;
   readonly began: number;
   ended: number;
 }

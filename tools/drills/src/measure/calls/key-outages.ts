@@ -4,13 +4,21 @@
 import { canonical, isJson, keyOf, type Item, type Json } from "@azimuth/harness/data/item.ts";
 import { itemOf, partsOf } from "@azimuth/harness/data/request-parts.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
+import { findDelayedKeys, type DelayableAttempt, type Wait } from "@azimuth/runs/measures/delayed-keys.ts";
 import { findUnavailableKeys, type KeyAttempt, type KeyOutage } from "@azimuth/runs/measures/unavailable-keys.ts";
 import { parseJson } from "@azimuth/zonal-service/traffic/json.ts";
 import type { Timed } from "../../evidence/drill-times.ts";
 import { hasFailed, type Call } from "../../evidence/traffic/calls.ts";
-import { findDelayedKeys, type DelayableAttempt } from "./delayed-keys.ts";
 import { middleOf, overlap } from "./outage-periods.ts";
-import { accessKinds, isPartial, kindOf, wasDelayed, type AccessKind, type Waiting } from "./table-accesses.ts";
+import {
+  accessKinds,
+  isPartial,
+  kindOf,
+  resultOf,
+  wasDelayed,
+  type AccessKind,
+  type Waiting,
+} from "./table-accesses.ts";
 
 export interface KeysOutage extends Timed, Waiting {
   readonly operations: readonly AccessKind[];
@@ -79,10 +87,18 @@ function measure(attempts: readonly Attempt[]): { outages: readonly Found[]; unr
   const [outages, unretried] = [[] as Found[], [] as KeysOutage[]];
   for (const [kind, own] of Map.groupBy(attempts, (attempt) => attempt.kind)) {
     const [failed, delayed] = [findUnavailableKeys(own), findDelayedKeys(own)];
-    for (const outage of [...failed.outages, ...delayed.outages]) outages.push({ ...outage, kind, attempts });
-    for (const period of [...failed.unretried, ...delayed.waits]) unretried.push({ ...period, operations: [kind] });
+    for (const outage of [...failed.outages, ...delayed.outages.map(withResult)]) {
+      outages.push({ ...outage, kind, attempts });
+    }
+    for (const period of [...failed.unretried, ...delayed.waits.map(withResult)]) {
+      unretried.push({ ...period, operations: [kind] });
+    }
   }
   return { outages, unretried };
+}
+
+function withResult<Own extends Wait>({ requests, ...period }: Own): Omit<Own, "requests"> & Waiting {
+  return { ...period, ...resultOf(requests) };
 }
 
 /** Gives a call its operation as its key. Its retries may fail because of its own keys, so their failures are one. */

@@ -67,9 +67,9 @@ export function hasFailedOrWaited(attempt: RequestRecord): boolean {
 }
 
 /** Whether it waited for a fault that delays responses, and then succeeded. */
-export function wasDelayed(attempt: RequestRecord): boolean {
-  // A simulated client knows only that some fault of responses was active.
-  const mayDelay = ["late", "trickle", "unknown"].includes(injectedEffect(attempt) ?? "");
+export function wasDelayed(attempt: RequestRecord & { readonly mayBeDelayed?: true }): boolean {
+  // A simulated client knows only that such a fault was active.
+  const mayDelay = attempt.mayBeDelayed ?? ["late", "trickle"].includes(injectedEffect(attempt) ?? "");
   return mayDelay && !hasFailed(attempt) && durationOf(attempt) >= outageMsMin;
 }
 

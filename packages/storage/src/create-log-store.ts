@@ -19,6 +19,7 @@ import { EntryCache, StoredGroup, type Segment, type Slot } from "./log-group.ts
 import { emptySection, planWrites, type PlannedSection } from "./log-plan.ts";
 import { recoverLog, segmentName, writeCleanClose, type RecoveredLog } from "./log-recovery.ts";
 import type { GroupId, GroupLog, GroupWrite, LogStore } from "./log-store.ts";
+import type { DeletedGroups } from "./log-tombstones.ts";
 
 const defaultSegmentBytes = 16 * 1024 * 1024;
 /** Entries are needed until they are applied and sent. If kept longer, they survive minor garbage collections. */
@@ -88,6 +89,17 @@ class Store implements LogStore {
 
   wasRemoved(group: GroupId, replica: number): boolean {
     return this.#log.tombstones.has(group, replica);
+  }
+
+  get tombstoneCount(): number {
+    return this.#log.tombstones.size;
+  }
+
+  compactTombstones(deleted: DeletedGroups): void {
+    for (const group of this.#log.groups.keys()) {
+      assert(group >= deleted.below || deleted.except.has(group), `the deleted group ${group} is still in the log`);
+    }
+    this.#log.tombstones.addDeleted(deleted);
   }
 
   get corrupted(): readonly { readonly group: GroupId; readonly reason: string }[] {

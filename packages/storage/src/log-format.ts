@@ -1,7 +1,7 @@
 // The bytes of the node's Raft log: segments of frames, one frame for each append, one section for each group in it.
 //
 //   segment  header, then frames
-//   header   magic:4 version:4 number:8 firstSequence:8 length:4  tombstones  crc:4
+//   header   magic:4 version:4 number:8 firstSequence:8 length:4  tombstones  [deleted groups]  crc:4
 //   frame    marker:4 count:4 sequence:8 (group:8 length:4 crc:4) × count  crc:4  section × count
 //
 // The frame's own checksum covers the bytes before it, so that a damaged section affects only its group and the next
@@ -180,6 +180,7 @@ export interface SegmentHeader {
 export function encodeSegmentHeader(header: SegmentHeader): Uint8Array {
   const body = new ByteWriter();
   header.tombstones.write(body);
+  header.tombstones.writeDeleted(body);
   const writer = new ByteWriter(segmentHeaderFixedBytes + body.length + crcBytes);
   writer.uint32(segmentMagic).uint32(formatVersion).uint64(header.number).uint64(header.firstSequence);
   writer.uint32(body.length).raw(body.finish());
@@ -202,7 +203,9 @@ export function decodeSegmentHeader(
   if (crc32(bytes.subarray(0, bodyStart + length)) !== reader.uint32()) return undefined;
   assert(version === formatVersion, `the log has format ${version}; this program knows ${formatVersion}`);
   const tombstones = new Tombstones();
-  tombstones.read(new ByteReader(bytes.subarray(bodyStart, bodyStart + length)));
+  const body = new ByteReader(bytes.subarray(bodyStart, bodyStart + length));
+  tombstones.read(body);
+  tombstones.readDeleted(body);
   const number = new ByteReader(unchecked.number).uint64();
   const firstSequence = new ByteReader(unchecked.firstSequence).uint64();
   return { header: { number, firstSequence, tombstones }, end: reader.offset };

@@ -8,6 +8,7 @@
 // - Recovery distinguishes a torn tail (the last record of the last segment, never acknowledged: truncated) from
 //   corruption of synced data (fatal for the groups concerned: never silently dropped).
 import type { Entry, HardState, LogView, SnapshotMeta } from "@azimuth/raft/types.ts";
+import type { DeletedGroups } from "./log-tombstones.ts";
 
 export type GroupId = number;
 
@@ -44,6 +45,13 @@ export interface LogStore {
   group(id: GroupId): GroupLog | undefined;
   /** Replica ids of this group that were removed from this node and must never come back. */
   wasRemoved(group: GroupId, replica: number): boolean;
+  /** The number of groups that have tombstones of their own. */
+  readonly tombstoneCount: number;
+  /**
+   * Replaces the tombstones of deleted groups: from now on, all their replicas count as removed. The log must hold none
+   * of them. The change is durable with the next segment; until then a restart finds the old tombstones.
+   */
+  compactTombstones(deleted: DeletedGroups): void;
   /** Groups whose stored records failed their checksum: they must not vote, lead or serve requests. */
   readonly corrupted: readonly { readonly group: GroupId; readonly reason: string }[];
   /**

@@ -271,6 +271,26 @@ test("of a long history of removed replicas all are known, and the list stays sh
   assert.ok(writer.length < 100, `${writer.length} bytes`);
 });
 
+test("the replicas of deleted groups stay removed without their tombstones, whichever segments are left", () => {
+  const subject = new Subject({ segmentBytes: 200 });
+  subject.append({ group: 3, create: { replica: 11 } }, { group: 4, create: { replica: 11 } });
+  subject.append({ group: 4, remove: { replica: 11 } });
+  assert.throws(() => subject.store.compactTombstones({ below: 5, except: new Set([4]) }), /3 is still in the log/);
+  for (let group = 5; group < 300; group++) {
+    subject.append({ group, create: { replica: 11 } });
+    subject.append({ group, remove: { replica: 11 } });
+    if (group % 10 === 0) subject.store.compactTombstones({ below: group + 1, except: new Set([3, 4]) });
+    if (group % 7 === 0) subject.crash(group);
+    for (let removed = 4; removed <= group; removed++) assert.ok(subject.store.wasRemoved(removed, 11), `${removed}`);
+    assert.ok(subject.store.tombstoneCount <= 21, `${subject.store.tombstoneCount} tombstones after group ${group}`);
+  }
+  // A stale list brings no group back.
+  subject.store.compactTombstones({ below: 8, except: new Set([3, 4, 6]) });
+  const wasRemoved = (group: number): boolean => subject.store.wasRemoved(group, 12);
+  assert.deepEqual([3, 4, 6, 280, 300].map(wasRemoved), [false, false, true, true, false]);
+  assert.equal(subject.group(3).replica, 11);
+});
+
 test("the log is written byte by byte as earlier versions wrote and read it", () => {
   const subject = new Subject();
   subject.append(

@@ -76,6 +76,7 @@ class Bench {
         group: (id: number) => (this.inLog.has(id) ? { group: id, replica: this.inLog.get(id) } : undefined),
         groups: () => [...this.inLog].map(([id, replica]) => ({ group: id, replica })),
         wasRemoved: () => false,
+        tombstoneCount: 0,
       },
       files: {
         readWhole: (name: string) => this.stored.get(name),
@@ -205,6 +206,7 @@ class SplitBench {
       group: (id: number) => (this.held.has(id) ? { group: id, replica: this.held.get(id) } : undefined),
       groups: () => [...this.held].map(([id, replica]) => ({ group: id, replica })),
       wasRemoved: () => false,
+      tombstoneCount: 0,
     },
     files: {
       readWhole: () =>

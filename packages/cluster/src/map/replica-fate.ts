@@ -60,6 +60,13 @@ function isBeingMade(map: GroupLookup, group: number): boolean {
   return false;
 }
 
+/** Returns the groups that exist or that a split is creating. All others below the map's counter were deleted. */
+export function existingGroups(map: GroupLookup): readonly number[] {
+  return [...map.groups()].flatMap(({ partition, splitting }) =>
+    splitting ? [partition, splitting.child] : partition,
+  );
+}
+
 /**
  * Returns the replicas that a node must create and destroy, given those that it holds. A replica is not created until
  * the node's old replica of that group is destroyed. A stale map may still list replicas that were removed from this

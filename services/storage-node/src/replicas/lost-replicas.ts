@@ -36,6 +36,10 @@ export class LostReplicas {
     return this.#replicaByGroup.has(group);
   }
 
+  groups(): Iterable<number> {
+    return this.#replicaByGroup.keys();
+  }
+
   quarantine(descriptor: Listed, replica: number): void {
     const { partition } = descriptor;
     this.#parts.log.error("the log has lost a replica: it stays closed until it is replaced", { partition, replica });

@@ -3,17 +3,26 @@
 // range any more: until the replica of its parent has been split, replaced by a snapshot, or destroyed.
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { controlGroup, type PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
-import { reconcile as compare, type GroupLookup, type WantedReplica } from "@azimuth/cluster/map/replica-fate.ts";
+import {
+  existingGroups,
+  reconcile as compare,
+  type GroupLookup,
+  type WantedReplica,
+} from "@azimuth/cluster/map/replica-fate.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import { localIndexesOf } from "@azimuth/operations/index-entries.ts";
 import type { PartitionDescriptor } from "@azimuth/partition/descriptor.ts";
 import type { Partition } from "@azimuth/partition/partition.ts";
 import { emptyConfig } from "@azimuth/raft/membership/configuration.ts";
 import type { CreateGroupOptions, ReplicationHost } from "@azimuth/replication/host-api.ts";
+import type { Engine } from "@azimuth/storage/engine.ts";
 import type { LogStore } from "@azimuth/storage/log-store.ts";
 import type { HeldReplicas } from "./held-replicas.ts";
 import type { LostReplicas } from "./lost-replicas.ts";
 import type { ReplicaList } from "./replica-list.ts";
+
+/** The number of groups with new tombstones at which those of deleted groups are compacted. */
+export const newTombstonesMax = 64;
 
 /** Creates a replica here; `started` runs once it is durable. */
 export type StartReplica = (
@@ -24,6 +33,7 @@ export type StartReplica = (
 
 export interface ReconcilerParts {
   readonly host: ReplicationHost;
+  readonly engine: Engine;
   readonly log: Logger;
   readonly logStore: LogStore;
   readonly held: HeldReplicas;
@@ -49,6 +59,8 @@ export class Reconciler {
    */
   #isReady = false;
   #map: GroupLookup | undefined;
+  /** The number of groups with tombstones that calls for the next compaction; infinite during one. */
+  #compactionThreshold = newTombstonesMax;
 
   constructor(parts: ReconcilerParts) {
     this.#parts = parts;
@@ -65,6 +77,7 @@ export class Reconciler {
       if (group !== controlGroup && !held.busy.has(group)) this.#destroy(group);
     }
     lost.follow(map);
+    if (changes.destroy.length === 0 && held.busy.size === 0) this.#maybeCompactTombstones(map);
     const missing = changes.create.filter(
       ({ group, partition }) =>
         group !== controlGroup && !held.busy.has(group) && !lost.has(group) && !held.isHeldByAnother(partition),
@@ -84,6 +97,24 @@ export class Reconciler {
   /** Reconciles again after a local change, which may unblock postponed work. */
   again(): void {
     if (this.#map !== undefined) this.follow(this.#map);
+  }
+
+  /**
+   * A child that counts as removed is not created, and nothing would delete its data. So no replica of a deleted table
+   * may be left here that could still split, and the deletion of its pending children must be durable.
+   */
+  #maybeCompactTombstones(map: GroupLookup): void {
+    const { engine, logStore, lost } = this.#parts;
+    if (logStore.tombstoneCount < this.#compactionThreshold) return;
+    this.#compactionThreshold = Infinity;
+    const deleted = {
+      below: map.nextPartition,
+      except: new Set([controlGroup, ...existingGroups(map), ...lost.groups()]),
+    };
+    engine.flush(() => {
+      logStore.compactTombstones(deleted);
+      this.#compactionThreshold = logStore.tombstoneCount + newTombstonesMax;
+    });
   }
 
   #create({ group, replica, partition, bootstraps }: WantedReplica): void {

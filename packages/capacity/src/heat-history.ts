@@ -124,6 +124,13 @@ export class HeatHistory {
       if (!hasChanged || this.#add(group, last, served)) servedByGroup.set(group, served);
       else counted = [];
     }
+    // A node may report a deleted partition for a while, so `setRanges` cannot drop its counts.
+    if (servedByGroup.size > groups.length + this.#spans.size) {
+      const reported = new Set(groups.map(({ group }) => group));
+      for (const group of servedByGroup.keys()) {
+        if (!reported.has(group) && !this.#spans.has(group)) servedByGroup.delete(group);
+      }
+    }
     this.#reporters.set(node, { session, sequence, heardAt: now, servedByGroup, counted });
   }
 

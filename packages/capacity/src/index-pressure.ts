@@ -18,7 +18,7 @@ export interface IndexCharge {
 export class IndexPressure {
   #pause = { indexId: 0, partition: 0, until: -Infinity };
   readonly #pendingByIndex = new Map<number, { units: number; unitsOver: number }>();
-  readonly #excessByPartition = new Map<number, { writesOver: number; refused: number }>();
+  readonly #excessByPartition = new Map<number, { indexId: number; writesOver: number; refused: number }>();
 
   pause(indexId: number, partition: number, until: number): void {
     if (until > this.#pause.until) this.#pause = { indexId, partition, until };
@@ -32,8 +32,8 @@ export class IndexPressure {
 
   /** Counts a write for which `fullIndex` returned an index. */
   exceeded(isRefused: boolean): void {
-    const { partition } = this.#pause;
-    const excess = this.#excessByPartition.get(partition) ?? { writesOver: 0, refused: 0 };
+    const { indexId, partition } = this.#pause;
+    const excess = this.#excessByPartition.get(partition) ?? { indexId, writesOver: 0, refused: 0 };
     this.#excessByPartition.set(partition, excess);
     excess.writesOver++;
     if (isRefused) excess.refused++;
@@ -45,6 +45,16 @@ export class IndexPressure {
     if (pending === undefined) this.#pendingByIndex.set(indexId, (pending = { units: 0, unitsOver: 0 }));
     if (isOver) pending.unitsOver += units;
     else pending.units += units;
+  }
+
+  /** Drops the charges of deleted indexes, if more indexes have charges than the table has. */
+  keepOnly(indexes: readonly { readonly indexId: number }[]): void {
+    if (this.#pendingByIndex.size <= indexes.length) return;
+    const ids = new Set(indexes.map(({ indexId }) => indexId));
+    for (const indexId of this.#pendingByIndex.keys()) if (!ids.has(indexId)) this.#pendingByIndex.delete(indexId);
+    for (const [partition, { indexId }] of this.#excessByPartition) {
+      if (!ids.has(indexId)) this.#excessByPartition.delete(partition);
+    }
   }
 
   /** Takes the charge for an index partition that gets this share of the index's uncharged changes. */

@@ -39,6 +39,19 @@ function historyBench() {
   return { clock, history, record, cells, restart: () => (sequence = 0) };
 }
 
+test("a node's counts for deleted partitions are dropped, and those for existing ones are kept", () => {
+  const { history, record, cells } = historyBench();
+  record({ 1: 5 });
+  for (let partition = 2; partition < 10; partition++) {
+    history.setRanges([whole, { ...whole, partition }]);
+    record({ [partition]: 7 });
+  }
+  // Numbers are never reused, but that shows whether the earlier count is still subtracted.
+  history.setRanges([whole, { ...whole, partition: 2 }]);
+  record({ 1: 6, 2: 10 });
+  assert.deepEqual(cells(), { "1/1": [[0, 10, 6]], "2/1": [[0, 10, 10]] });
+});
+
 test("what was served is the difference of two reports, in the ten seconds of the later one", () => {
   const { clock, record, cells } = historyBench();
   record({ 1: 5 });

@@ -101,6 +101,18 @@ test("a partition is charged for its item and the local indexes, not for the glo
   assert.equal(unitsOf(command, { units: 2, indexUnits }), 6);
 });
 
+test("the charges for a deleted index are dropped", () => {
+  const pressure = new IndexPressure();
+  for (const indexId of [8, 9]) {
+    pressure.consumed(indexId, 4, false);
+    pressure.pause(indexId, 10 * indexId, indexId);
+    pressure.exceeded(true);
+  }
+  pressure.keepOnly([{ indexId: 9 }]);
+  assert.deepEqual(pressure.takeCharge(8, 80, 1), { units: 0, unitsOver: 0, writesOver: 0, refused: 0 });
+  assert.deepEqual(pressure.takeCharge(9, 90, 1), { units: 4, unitsOver: 0, writesOver: 1, refused: 1 });
+});
+
 test("an index's units are divided among its partitions by the size of their changes, and charged once", () => {
   const pressure = new IndexPressure();
   const batch = (partition: number, indexId: number, bytes: number) =>

@@ -8,7 +8,7 @@ import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { Outcome, WriteCommand } from "@azimuth/operations/operation.ts";
 import { TableAdmission } from "../src/capacity/table-admission.ts";
-import { TableUsage } from "../src/capacity/table-usage.ts";
+import { deletedKept, TableUsage } from "../src/capacity/table-usage.ts";
 
 const index = { indexId: 8, name: "ByDate", kind: "global", throughput: { readUnits: 10, writeUnits: 2 } };
 const orders = {
@@ -158,6 +158,19 @@ test("an index that is no longer in the router's map consumes nothing", () => {
     admission.usage().map(({ index: name }) => name),
     [undefined, "ByDate"],
   );
+});
+
+test("only the newest deleted tables and indexes keep their usage", () => {
+  const usage = new TableUsage(new ManualClock());
+  usage.consumed("Orders", undefined, "write", 1);
+  for (let number = 0; number < 3 * deletedKept; number++) {
+    usage.consumed(`table-${number}`, undefined, "write", 1);
+    usage.consumed("Orders", `index-${number}`, "write", 1);
+    usage.maybeDropDeleted((table, index) => table === "Orders" && index === undefined);
+  }
+  const names = usage.all(() => true).map(({ table, index }) => index ?? table);
+  assert.equal(names.length, deletedKept + 1);
+  assert.ok(names.includes("Orders") && names.includes(`index-${3 * deletedKept - 1}`));
 });
 
 test("a table's usage is kept per minute for an hour, and in total until the table is deleted", () => {

@@ -164,8 +164,10 @@ export class Admission {
     meter.consumed("write", units, command.position.key, { isOver });
     const unitsByIndex = globalUnitsOf(command, outcome);
     if (unitsByIndex === undefined) return;
-    for (const { indexId, name } of this.#deps.findTable(command.tableId)?.indexes ?? []) {
+    const indexes = this.#deps.findTable(command.tableId)?.indexes ?? [];
+    for (const { indexId, name } of indexes) {
       if (Object.hasOwn(unitsByIndex, name)) this.#state.indexPressure.consumed(indexId, unitsByIndex[name]!, isOver);
     }
+    this.#state.indexPressure.keepOnly(indexes);
   }
 }

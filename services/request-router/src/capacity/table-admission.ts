@@ -48,7 +48,13 @@ export class TableAdmission {
   }
 
   start(): void {
-    this.#timer = this.#deps.clock.every(leasePeriodMs, () => this.#renewLeases("all"));
+    this.#timer = this.#deps.clock.every(leasePeriodMs, () => {
+      this.#renewLeases("all");
+      this.#usage.maybeDropDeleted((table, index) => {
+        const found = this.#deps.follower.tableByName(table);
+        return index === undefined ? found !== undefined : found?.indexes?.some(({ name }) => name === index) === true;
+      });
+    });
   }
 
   stop(): void {

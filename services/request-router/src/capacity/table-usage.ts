@@ -7,6 +7,8 @@ import { minuteAt, minuteMs } from "@azimuth/aws-services/metrics/minute-series.
 import type { UnitsMeter } from "../metrics/request-meter.ts";
 
 const minutesKept = 60;
+/** The number of deleted tables and indexes whose usage is kept, and of new ones after which the others are dropped. */
+export const deletedKept = 500;
 
 interface UsageHistory {
   readonly table: string;
@@ -21,6 +23,7 @@ export class TableUsage {
   readonly #clock: Clock;
   readonly #meter: UnitsMeter | undefined;
   readonly #historyByName = new Map<string, UsageHistory>();
+  #addedSinceDrop = 0;
 
   /** `meter` receives the same events. */
   constructor(clock: Clock, meter?: UnitsMeter) {
@@ -70,6 +73,14 @@ export class TableUsage {
       });
   }
 
+  /** Drops the usage of deleted tables and indexes other than the newest, if enough were added since the last time. */
+  maybeDropDeleted(exists: (table: string, index: string | undefined) => boolean): void {
+    if (this.#addedSinceDrop < deletedKept) return;
+    this.#addedSinceDrop = 0;
+    const deleted = [...this.#historyByName].filter(([, { table, index }]) => !exists(table, index));
+    for (const [name] of deleted.slice(0, -deletedKept)) this.#historyByName.delete(name);
+  }
+
   #minute(): number {
     return minuteAt(this.#clock.wallNow());
   }
@@ -81,6 +92,7 @@ export class TableUsage {
     if (history === undefined) {
       history = { table, index, since: this.#clock.wallNow(), total: noUsage(), minutes: new Map() };
       this.#historyByName.set(name, history);
+      this.#addedSinceDrop++;
     }
     const minute = this.#minute();
     let usage = history.minutes.get(minute);

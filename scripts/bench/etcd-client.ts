@@ -1,5 +1,5 @@
-// The part of etcd's v3 gRPC API that the benchmark needs: Put and Range. The messages are few and flat, so
-// they are encoded by hand; responses are not parsed. The field numbers are from etcd's rpc.proto, package
+// The part of etcd's v3 gRPC API that the benchmark needs: Put, Txn and Range. The messages are few and flat, so
+// they are encoded by hand; only a count is parsed. The field numbers are from etcd's rpc.proto, package
 // etcdserverpb.
 import * as grpc from "@grpc/grpc-js";
 
@@ -15,6 +15,20 @@ export class EtcdClient {
 
   put(key: Uint8Array, value: Uint8Array): Promise<Buffer> {
     return this.#call("/etcdserverpb.KV/Put", Buffer.concat([bytesField(1, key), bytesField(2, value)]));
+  }
+
+  /** Stores the pairs with one transaction. etcd allows 128. */
+  putAll(pairs: readonly (readonly [key: Uint8Array, value: Uint8Array])[]): Promise<Buffer> {
+    const puts = pairs.map(([key, value]) => Buffer.concat([bytesField(1, key), bytesField(2, value)]));
+    return this.#call("/etcdserverpb.KV/Txn", Buffer.concat(puts.map((put) => bytesField(2, bytesField(2, put)))));
+  }
+
+  /** Counts the keys in [start, end). */
+  async count(start: Uint8Array, end: Uint8Array): Promise<number> {
+    const fields = [bytesField(1, start), bytesField(2, end), Buffer.from([(9 << 3) | 0, 1])];
+    const response = await this.#call("/etcdserverpb.KV/Range", Buffer.concat(fields));
+    // The count is a varint that follows the header and its own tag.
+    return response.subarray(3 + response[1]!).reduceRight((sum, byte) => sum * 128 + (byte & 127), 0);
   }
 
   range(key: Uint8Array, serializable: boolean): Promise<Buffer> {

@@ -25,6 +25,7 @@
 //   npm run bench -- --regions [--seconds 10]                three regions beside one: memory, and the cost of a put
 //   npm run bench -- --repair 1024                           the time to rebuild so many MB, and the cost of scrubs
 //   npm run bench -- --full-size [--mb 1024] [--help]        a table of 10 GB: split, rebuild, backup, export and more
+//   npm run bench -- --bulk [--rows 50000] [--kill] [--help]   imports beside etcd, a backfill, an expiry and more
 //   npm run bench -- --suite [--rounds 6] [--only in-memory,dyn]   a test suite's costs: start, memory, a test, reset
 //   npm run bench -- --search                                a fault search as a multiple of its test suite
 //   npm run bench -- --service [--rounds 6] [--seconds 3]    a drill's load balancer beside HAProxy
@@ -67,8 +68,8 @@ import { burstFaults, shapeFor } from "./overload/burst-faults.ts";
 import { measureBursts } from "./overload/bursts.ts";
 import { lineOfStart, linesOfStarts, pairedCost, takeTurns, type PairedCost, type Turns } from "./paired-cost.ts";
 import { cpuMicroseconds, memoryMegabytes, stopChild } from "./processes.ts";
-import { profileTable, sumProfile, type ProfileSum } from "./profile-summary.ts";
-import { inspectorAddress, inspectorOptions, Profiler } from "./profiler.ts";
+import { startProfiles } from "./profile-summary.ts";
+import { inspectorOptions } from "./profiler.ts";
 import { recordCostLines, setDetail } from "./record-cost.ts";
 import { measureRegions } from "./regions.ts";
 import { resultTable, type Cell, type Latency } from "./report.ts";
@@ -176,9 +177,12 @@ const otherModes = [
   "tables",
   "churn",
 ] as const;
-// This mode has its own options, and needs no load generator.
+// These modes have their own options, and need no load generator.
 if (process.argv.includes("--full-size")) {
   process.exit(await (await import("./full-size/full-size.ts")).benchFullSize(process.argv.slice(2)));
+}
+if (process.argv.includes("--bulk")) {
+  process.exit(await (await import("./bulk/bulk.ts")).benchBulk(process.argv.slice(2)));
 }
 const flags = readFlags();
 
@@ -215,7 +219,6 @@ const accessTarget = 0.03;
 const settingTarget = 0.1;
 const latencySeconds = 1;
 const syncedAppendsCount = 500;
-const functionsShown = 45;
 const [idleMegabytes] = numbersOf("idle");
 const [tableCount] = numbersOf("tables");
 if (tableCount !== undefined && (!Number.isInteger(tableCount) || tableCount < 2)) {
@@ -598,23 +601,10 @@ async function measure(system: Labelled, operation: OperationName): Promise<Cell
 
 async function measureProfiled(system: Labelled, operation: OperationName): Promise<Cell> {
   const into = join(flags.profile as string, system.label === "azimuth" ? "" : system.label);
-  mkdirSync(into, { recursive: true });
-  const profiled = system.processes.filter(({ name }) => name !== "console");
-  const profilers = await Promise.all(
-    profiled.map(({ name }) =>
-      Profiler.connect(inspectorAddress(join(directory, system.label, "logs", `${name}.log`))),
-    ),
-  );
-  await Promise.all(profilers.map((profiler) => profiler.start()));
+  const names = system.processes.map(({ name }) => name).filter((name) => name !== "console");
+  const finish = await startProfiles(join(directory, system.label), names);
   const cell = await measure(system, operation);
-  const sums = new Map<string, ProfileSum>();
-  for (const [position, { name }] of profiled.entries()) {
-    const profiler = profilers[position] as Profiler;
-    const file = join(into, `${operation.replaceAll(" ", "-")}-${name}.cpuprofile`);
-    sums.set(name, sumProfile(await profiler.stop(file)));
-    profiler.close();
-  }
-  const summary = profileTable(sums, cell.operations, functionsShown);
+  const summary = await finish(join(into, operation.replaceAll(" ", "-")), cell.operations);
   const total = `all threads and processes: ${cell.cpuMicroseconds.toFixed(1)} µs per operation, profiler included`;
   process.stdout.write(`\nprofile of ${operation}, ${system.label}\n${summary}\n${total}\n\n`);
   return cell;

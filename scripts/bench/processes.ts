@@ -11,14 +11,19 @@ const stopTimeoutMs = 5000;
 
 /** Returns the total user and system time of these processes, in microseconds. */
 export function cpuMicroseconds(pids: readonly number[]): number {
-  let ticks = 0;
-  for (const pid of pids) {
-    const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
-    // The name, in parentheses, may contain spaces; user and system time are the 12th and 13th field after it.
-    const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
-    ticks += Number(fields[11]) + Number(fields[12]);
-  }
-  return (ticks / ticksPerSecond) * 1e6;
+  return pids.reduce((sum, pid) => sum + microsecondsInStat(pid, 11), 0);
+}
+
+/** Returns the same for the children of this process that have ended. */
+export function cpuMicrosecondsOfEndedChildren(): number {
+  return microsecondsInStat(process.pid, 13);
+}
+
+/** Adds a user time and the system time that follows it. Fields count from 0 after the name, which may have spaces. */
+function microsecondsInStat(pid: number, field: number): number {
+  const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
+  const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
+  return ((Number(fields[field]) + Number(fields[field + 1])) / ticksPerSecond) * 1e6;
 }
 
 /**

@@ -1,7 +1,11 @@
 // Summarizes CPU profiles: self time by area of the system, and by function. A sample counts for the area of the
 // innermost frame that has one. Time inside Node and V8 counts for the calling area, and as Node's own only if none of
 // our code is on the stack.
-import type { CpuProfile, ProfileNode } from "./profiler.ts";
+import { mkdirSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { inspectorAddress, Profiler, type CpuProfile, type ProfileNode } from "./profiler.ts";
+
+const functionsInSummary = 45;
 
 const areas: readonly (readonly [pattern: RegExp, area: string])[] = [
   [/rpc\/src\/(grpc-|drivers)|@grpc|node:internal\/http2/, "gRPC and HTTP/2"],
@@ -30,6 +34,27 @@ export interface ProfileSum {
   /** Microseconds by function, as `name file:line`. */
   readonly byFunction: ReadonlyMap<string, number>;
   readonly busyMicroseconds: number;
+}
+
+/**
+ * Profiles the named processes of the cluster in a data folder. The returned function ends that, writes the files
+ * `PREFIX-NAME.cpuprofile`, and returns their summary for so many operations.
+ */
+export async function startProfiles(dataFolder: string, names: readonly string[]) {
+  const profilers = await Promise.all(
+    names.map((name) => Profiler.connect(inspectorAddress(join(dataFolder, "logs", `${name}.log`)))),
+  );
+  await Promise.all(profilers.map((profiler) => profiler.start()));
+  return async (prefix: string, operations: number): Promise<string> => {
+    mkdirSync(dirname(prefix), { recursive: true });
+    const sums = new Map<string, ProfileSum>();
+    for (const [position, name] of names.entries()) {
+      const profiler = profilers[position] as Profiler;
+      sums.set(name, sumProfile(await profiler.stop(`${prefix}-${name}.cpuprofile`)));
+      profiler.close();
+    }
+    return profileTable(sums, operations, functionsInSummary);
+  };
 }
 
 export function sumProfile(profile: CpuProfile): ProfileSum {

@@ -1,7 +1,7 @@
 // The benchmark's cluster of real processes, as a user reaches it: by the command line, the console's API, and the AWS
 // SDK without retries.
 import assert from "node:assert/strict";
-import { once } from "node:events";
+import { once, setMaxListeners } from "node:events";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { DynamoDB } from "@aws-sdk/client-dynamodb";
@@ -10,8 +10,6 @@ import { freePorts, startChild, type Child } from "../processes.ts";
 
 export const bucket = "exports";
 const cli = join(import.meta.dirname, "../../../packages/cli/src/main.ts");
-/** The value for --heat-seconds, so that no partition is split for being hot. */
-const secondsOfDay = 86_400;
 const requestMsMax = 60_000;
 
 interface Addresses {
@@ -43,7 +41,7 @@ export class Cluster {
     return this.#client;
   }
 
-  async start(partitionMegabytes: number): Promise<void> {
+  async start(...options: readonly string[]): Promise<void> {
     mkdirSync(this.bucketFolder, { recursive: true });
     const [port, consolePort] = await freePorts(2);
     const output = await this.run(
@@ -52,8 +50,7 @@ export class Cluster {
       "--json",
       `--port=${port}`,
       `--console-port=${consolePort}`,
-      `--partition-mb=${partitionMegabytes}`,
-      `--heat-seconds=${secondsOfDay}`,
+      ...options,
       "--bucket",
       `${bucket}=${this.bucketFolder}`,
     );
@@ -68,6 +65,17 @@ export class Cluster {
       defaultsMode: "standard",
       requestHandler: { requestTimeout: requestMsMax, throwOnRequestTimeout: true },
     });
+  }
+
+  /** Returns a signal that Ctrl-C aborts. The running commands are then stopped. */
+  abortOnInterrupt(): AbortSignal {
+    const interrupt = new AbortController();
+    setMaxListeners(0, interrupt.signal);
+    for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) {
+      process.on(signal, () => interrupt.abort(new Error("it was interrupted")));
+    }
+    interrupt.signal.addEventListener("abort", () => this.commands.forEach((command) => void command.stop()));
+    return interrupt.signal;
   }
 
   async stop(): Promise<void> {

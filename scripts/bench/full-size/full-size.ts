@@ -33,6 +33,8 @@ const stepByName: Readonly<Record<StepName, Step>> = {
   import: importRows,
 };
 const stateFile = "state.json";
+/** The value for --heat-seconds, so that no partition is split for being hot. */
+const secondsOfDay = 86_400;
 
 /** Returns the exit code. */
 export async function benchFullSize(args: readonly string[]): Promise<number> {
@@ -51,19 +53,16 @@ export async function benchFullSize(args: readonly string[]): Promise<number> {
   }
   const folder = resolve(options.data ?? mkdtempSync(join(tmpdir(), "azimuth-full-size-")));
   mkdirSync(folder, { recursive: true });
-  const interrupt = new AbortController();
-  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) {
-    process.on(signal, () => interrupt.abort(new Error("it was interrupted")));
-  }
   const cluster = new Cluster(folder);
+  const signal = cluster.abortOnInterrupt();
   const probe = new Probe(cluster);
   try {
-    await cluster.start(state.megabytes);
+    await cluster.start(`--partition-mb=${state.megabytes}`, `--heat-seconds=${secondsOfDay}`);
     say(`A partition of ${state.megabytes} MB, in ${cluster.dataFolder}\n${heading}`);
-    const results = await runSteps({ options, folder, cluster, probe, state, signal: interrupt.signal });
+    const results = await runSteps({ options, folder, cluster, probe, state, signal });
     const failed = results.filter(hasFailed).map(({ name }) => name);
     say(failed.length === 0 ? `${results.length} of ${results.length} steps passed.` : `Failed: ${failed.join(",")}`);
-    return failed.length === 0 && !interrupt.signal.aborted ? 0 : 1;
+    return failed.length === 0 && !signal.aborted ? 0 : 1;
   } finally {
     await probe.stop();
     await cluster.stop();

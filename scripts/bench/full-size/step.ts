@@ -25,12 +25,16 @@ export interface State {
   backup?: { readonly arn: string; readonly versions: readonly number[] };
 }
 
-export interface Run {
+export interface Run extends ClusterRun {
   readonly options: Options;
   readonly folder: string;
-  readonly cluster: Cluster;
   readonly probe: Probe;
   readonly state: State;
+}
+
+/** What the operations on a table need. */
+export interface ClusterRun {
+  readonly cluster: Cluster;
   /** Aborted when the step is over, out of time or interrupted. */
   readonly signal: AbortSignal;
   /** The errors of the step's failed requests. */
@@ -42,12 +46,12 @@ export interface Run {
 const pollMs = 400;
 const attemptsMax = 60;
 
-export async function until({ signal }: Run, isDone: () => Promise<boolean>): Promise<void> {
+export async function until({ signal }: ClusterRun, isDone: () => Promise<boolean>): Promise<void> {
   while (!(await isDone())) await wait(pollMs, undefined, { signal });
 }
 
 /** Sends a request. Each failure is counted, and the request is then repeated, so that the step can complete. */
-export async function request<Reply>({ signal, failures }: Run, send: () => Promise<Reply>): Promise<Reply> {
+export async function request<Reply>({ signal, failures }: ClusterRun, send: () => Promise<Reply>): Promise<Reply> {
   for (let attempt = 1; ; attempt++) {
     signal.throwIfAborted();
     try {

@@ -4,7 +4,7 @@ import { ScanCommand, type TableDescription } from "@aws-sdk/client-dynamodb";
 import type { PartitionView } from "@azimuth/operator/cluster-status.ts";
 import { withEncodedBodies } from "./encoded-bodies.ts";
 import { largeItem, type Item, type Verifier } from "./items.ts";
-import { inParallel, request, until, type Run } from "./step.ts";
+import { inParallel, request, until, type ClusterRun, type Run } from "./step.ts";
 
 const scanSegments = 8;
 
@@ -14,7 +14,7 @@ export function largeTable({ state }: Run): string {
 }
 
 /** Creates a table of one partition, unless it exists. */
-export async function createTable(run: Run, TableName: string): Promise<void> {
+export async function createTable(run: ClusterRun, TableName: string): Promise<void> {
   if (!(await exists(run, TableName))) {
     await run.cluster.client.createTable({
       TableName,
@@ -26,30 +26,30 @@ export async function createTable(run: Run, TableName: string): Promise<void> {
   await untilActive(run, TableName);
 }
 
-export async function deleteTable(run: Run, TableName: string): Promise<void> {
+export async function deleteTable(run: ClusterRun, TableName: string): Promise<void> {
   if (!(await exists(run, TableName))) return;
   await untilActive(run, TableName);
   await run.cluster.client.deleteTable({ TableName });
   await until(run, async () => !(await exists(run, TableName)));
 }
 
-async function exists(run: Run, table: string): Promise<boolean> {
+async function exists(run: ClusterRun, table: string): Promise<boolean> {
   return (await request(run, () => run.cluster.client.listTables({}))).TableNames!.includes(table);
 }
 
-export async function describe(run: Run, TableName: string): Promise<TableDescription> {
+export async function describe(run: ClusterRun, TableName: string): Promise<TableDescription> {
   return (await request(run, () => run.cluster.client.describeTable({ TableName }))).Table!;
 }
 
 /** Waits for a table and its indexes. */
-export function untilActive(run: Run, table: string): Promise<void> {
+export function untilActive(run: ClusterRun, table: string): Promise<void> {
   return until(run, async () => {
     const { TableStatus, GlobalSecondaryIndexes = [] } = await describe(run, table);
     return TableStatus === "ACTIVE" && GlobalSecondaryIndexes.every(({ IndexStatus }) => IndexStatus === "ACTIVE");
   });
 }
 
-export async function partitionsOf({ cluster }: Run, name: string): Promise<readonly PartitionView[]> {
+export async function partitionsOf({ cluster }: ClusterRun, name: string): Promise<readonly PartitionView[]> {
   return (await cluster.status()).partitions.filter(({ table }) => table === name);
 }
 
@@ -63,7 +63,7 @@ export async function putNextVersion(run: Run, number: number): Promise<void> {
 
 /** Reads a whole table or index with a parallel Scan, and verifies it. */
 export async function scanAll(
-  run: Run,
+  run: ClusterRun,
   source: { readonly TableName: string; readonly IndexName?: string },
   verifier: Verifier,
 ): Promise<void> {

@@ -342,3 +342,29 @@ test("with millions of keys, the count of repetitions is marked as a lower bound
   seen.see("7", "the last row");
   assert.deepEqual([seen.repeated, seen.firstRepeated, seen.isExact], [1, "the last row", false]);
 });
+
+test("batches grow only for a new table, and only while the server allows it", async () => {
+  const sizesFor = async (service: FakeService, { acceptedImports }: { readonly acceptedImports: number }) => {
+    const sizes = new Set<number>();
+    const call = service.call.bind(service);
+    let imports = 0;
+    service.call = async (operation, input, _isStopped?: unknown, headers?: object) => {
+      if (operation !== "BatchWriteItem") return call(operation, input);
+      const isImport = headers !== undefined && imports++ < acceptedImports;
+      const { length } = (input as Writes).RequestItems["Orders"]!;
+      if (length > 25 && !isImport) throw new RequestError("ValidationException", "Too many items");
+      sizes.add(length);
+      await call(operation, input);
+      return isImport ? { ImportItemsMax: 100 } : {};
+    };
+    service.items.length = 0;
+    assert.match(await importSheet(service, manyRows, "--key", "Id"), /^2,000 items imported/);
+    assert.equal(service.items.length, 2000);
+    return Math.max(...sizes);
+  };
+  const service = new FakeService();
+  assert.equal(await sizesFor(service, { acceptedImports: Infinity }), 100);
+  assert.equal(await sizesFor(new FakeService(service.table), { acceptedImports: Infinity }), 25);
+  assert.equal(await sizesFor(new FakeService(), { acceptedImports: 0 }), 25);
+  assert.equal(await sizesFor(new FakeService(), { acceptedImports: 1 }), 25);
+});

@@ -1,6 +1,7 @@
 // The dependencies of the router's pipeline. request-router.ts supplies the real ones, and tests supply their own.
 import type { RemoteRestores } from "@azimuth/aws-services/restores/remote-restores.ts";
 import type { BatchDispatcher, Dispatcher } from "@azimuth/cluster/delivery/dispatch.ts";
+import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
 import type { PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
 import type { SyncMap } from "@azimuth/cluster/map/map-sync.ts";
 import type { ControlClient } from "@azimuth/cluster/control/control-client.ts";
@@ -41,6 +42,7 @@ export interface PipelineDeps {
   readonly doubtedPartitionOf?: BatchDispatcher["doubtedPartitionOf"];
   /** Returns the partitions of a table or global index in token (key hash) order, by this router's cluster map. */
   partitionsOf(tableId: number): readonly PartitionRecord[];
+  readonly partitionFor: MapFollower["partitionFor"];
   readonly controlClient: ControlClient;
   /** Absent: no request is queued or shed, here or on the nodes. */
   readonly loadShedder?: LoadShedder | undefined;

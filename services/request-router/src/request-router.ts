@@ -343,6 +343,7 @@ function assemblePipeline(
       globalTables ? withVersionsRecorded(admission.before(globalTables.strong.before(reads.dispatcher))) : metered,
     ),
     partitionsOf: (tableId) => follower.partitionsOf(tableId),
+    partitionFor: (...place) => follower.partitionFor(...place),
     doubtedPartitionOf: dispatcher.doubtedPartitionOf,
     loadShedder: loadShedderFor({ clock, log, metrics }, dispatcher, config),
     recognisesRetries: config.recognisesRetries === true,

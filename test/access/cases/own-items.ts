@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { DynamoDB } from "@aws-sdk/client-dynamodb";
-import { denied, newTable, newUser, pass, policy, root, tableArn } from "../access-cluster.ts";
+import { importHeader } from "@azimuth/operations/transfers/import-write.ts";
+import { clients, denied, newTable, newUser, pass, policy, root, tableArn } from "../access-cluster.ts";
 
 /** As guides to DynamoDB print it, placeholders included. */
 const guide = {
@@ -132,4 +133,20 @@ test("attributes, Select and ReturnValues keep a column from being read", async 
   await denied(db.updateItem({ ...update, UpdateExpression: "SET Office = Pay" }));
   await denied(db.updateItem({ ...update, ReturnValues: "ALL_NEW" }));
   await denied(db.updateItem({ ...update, ReturnValuesOnConditionCheckFailure: "ALL_OLD" }));
+});
+
+test("a batch of azimuth import needs BatchWriteItem, and is an ordinary one without ImportTable", async () => {
+  await newTable("Loaded");
+  const user = await newUser("loader");
+  const { db } = clients(user.key, { change: ({ headers }) => ({ headers: { ...headers, [importHeader]: "1" } }) });
+  const write = async (length: number, ...actions: string[]) => {
+    await user.may(policy({ Action: actions.map((name) => `dynamodb:${name}`) }));
+    const Loaded = Array.from({ length }, (_, at) => ({ PutRequest: { Item: { Id: { S: `${at}` } } } }));
+    const reply = await db.batchWriteItem({ RequestItems: { Loaded }, ReturnConsumedCapacity: "TOTAL" });
+    return reply.ConsumedCapacity![0]!.CapacityUnits;
+  };
+  await denied(write(25, "ImportTable"));
+  assert.equal(await write(25, "BatchWriteItem"), 25);
+  await assert.rejects(write(100, "BatchWriteItem"), { name: "ValidationException" });
+  assert.equal(await write(100, "BatchWriteItem", "ImportTable"), 0);
 });

@@ -59,6 +59,9 @@ export function createTableGate(deps: TableGateDeps): Omit<Gate, "completed"> {
         authorizer.require(sender, { ...source, table, policy: table.policy });
       return { ...context, authorizeSource };
     }
+    if (context.isImport === true && !mayImport(sender, needsOf(operation.name, input, tables))) {
+      return { ...context, isImport: false };
+    }
     if (ofReplicas !== undefined) {
       const authorizeReplicas: ParseContext["authorizeReplicas"] = (tableByRegion) => {
         for (const need of ofReplicas)
@@ -68,6 +71,13 @@ export function createTableGate(deps: TableGateDeps): Omit<Gate, "completed"> {
     }
     return denials === undefined ? context : { ...context, denials };
   };
+
+  /** The writes of an import bypass the capacity limits, so they also need the permission for ImportTable. */
+  const mayImport = (sender: Sender, needs: readonly Need[]): boolean =>
+    needs.every(
+      (need) =>
+        authorizer.explain(sender, { ...need, action: "dynamodb:ImportTable", keys: undefined }).decision === "allowed",
+    );
 
   const preventLockOut = (sender: Sender, need: Need, input: unknown): void => {
     const { Policy, ResourceArn, ConfirmRemoveSelfResourceAccess: isConfirmed } = objectIn(input);

@@ -1,7 +1,7 @@
 // Writes the items of an import to its table, many with each log entry. It collects one group of items while it writes
 // the previous one, so the last item with a key wins, as if all were written in sequence.
 import { newIdentity } from "@azimuth/cluster/client/request-identity.ts";
-import { bytesName, compareBytes } from "@azimuth/foundation/bytes.ts";
+import { bytesName } from "@azimuth/foundation/bytes.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import type { Dispatcher, DispatchResult } from "@azimuth/cluster/delivery/dispatch.ts";
@@ -11,7 +11,12 @@ import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { ParseContext } from "@azimuth/operations/operation.ts";
 import { planPutItem, type PutItemCommand } from "@azimuth/operations/items/put-item.ts";
 import { bulkBatches } from "@azimuth/operations/transfers/bulk-batches.ts";
-import type { ImportWrite, ImportWriteOutcome } from "@azimuth/operations/transfers/import-write.ts";
+import {
+  mergePuts,
+  sortedByPartition,
+  type ImportWrite,
+  type ImportWriteOutcome,
+} from "@azimuth/operations/transfers/import-write.ts";
 import { failureOf, pause, promised } from "@azimuth/cluster/client/outcomes.ts";
 
 export interface ItemWriterDeps {
@@ -81,13 +86,8 @@ export class ItemWriter {
     if (this.#failure !== undefined) throw this.#failure;
     const { putByKey, items } = this.#group;
     this.#group = { putByKey: new Map(), items: 0, bytes: 0 };
-    const puts = [...putByKey.values()].sort((one, other) => compareBytes(one.position.key, other.position.key));
-    const { follower } = this.#deps;
-    const byPartition = Map.groupBy(
-      puts,
-      ({ tableId, position }) => follower.partitionFor(tableId, position.token, position.key)?.partition,
-    );
-    const writes = Array.from(byPartition.values(), (own) =>
+    const puts = [...putByKey.values()];
+    const writes = sortedByPartition(puts, (...place) => this.#deps.follower.partitionFor(...place)).map((own) =>
       this.#writeInOrder(own).catch((error: unknown) => void (this.#failure ??= error)),
     );
     this.#writing = Promise.all(writes).then(() => {
@@ -100,8 +100,7 @@ export class ItemWriter {
     for (const batch of bulkBatches(puts, ({ item }) => item.length, this.#table)) {
       // A partition that has split stores only its own part, and a node of version 0.8 only the first item.
       for (let from = 0; from < batch.length;) {
-        const following = batch.slice(from + 1).map(({ position, item }) => ({ position, item }));
-        const { stored = 1 } = await this.#write({ ...(batch[from] as PutItemCommand), following });
+        const { stored = 1 } = await this.#write(mergePuts(batch.slice(from)));
         this.#deps.written(stored);
         from += stored;
       }

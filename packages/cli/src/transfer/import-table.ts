@@ -92,6 +92,7 @@ async function writeRows(rows: AsyncIterable<ReadRow>, target: Target): Promise<
   const { client, table, key, input, progress, skip } = target;
   const errors = new ErrorFile(target.errorsPath, { isContinued: skip > 0 });
   const writer = new BatchWriter(client, table, {
+    isNewTable: target.isNew,
     rejected: ({ place, item }, problem) => errors.add({ place, problem, source: item }),
     isStopped: () => progress.isStopped,
   });

@@ -21,6 +21,8 @@ export interface Routers extends Service {
   readonly attemptMs?: number;
 }
 
+type Headers = Readonly<Record<string, string>>;
+
 /** The reply, or the message of a retryable failure. */
 type Attempted<Reply> = { readonly reply: Reply } | string;
 
@@ -46,10 +48,15 @@ export class TableClient {
   }
 
   /** Throws a RequestError, or a CommandError when there is no response for too long. */
-  async call<Reply>(operation: string, input: object, isStopped = this.#isStopped): Promise<Reply> {
+  async call<Reply>(
+    operation: string,
+    input: object,
+    isStopped = this.#isStopped,
+    headers: Headers = {},
+  ): Promise<Reply> {
     const began = performance.now();
     for (let attempt = 0; ; attempt++) {
-      const failure = await this.#attempt<Reply>(operation, input);
+      const failure = await this.#attempt<Reply>(operation, input, headers);
       if (typeof failure !== "string") return failure.reply;
       const waitedMs = performance.now() - began;
       if (waitedMs > retryTimeoutMs || isStopped()) {
@@ -66,7 +73,7 @@ export class TableClient {
   }
 
   /** Sends the request once. It goes to the next router only if the connection is refused. */
-  async #attempt<Reply>(operation: string, input: object): Promise<Attempted<Reply>> {
+  async #attempt<Reply>(operation: string, input: object, headers: Headers): Promise<Attempted<Reply>> {
     const { endpoint: first, otherEndpoints = [] } = this.#service;
     for (const endpoint of [first, ...otherEndpoints]) {
       const result = await sendSigned(
@@ -75,6 +82,7 @@ export class TableClient {
         {
           operation,
           input,
+          headers,
           invocationId: randomUUID(),
           userAgent: "azimuth-transfer",
           now: Date.now(),

@@ -1,7 +1,11 @@
 // Writes items with several concurrent BatchWriteItem requests. Of rows with the same key the last one wins, as if they
 // were written in sequence: a row waits while its key is in flight. Unprocessed items are retried. A batch that is
 // rejected is resent item by item, to find the invalid one.
+//
+// The requests for a table that the command has created are marked as an import. Their batches grow only after a
+// response has allowed that, so any other server gets ordinary ones.
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
+import { importHeader } from "@azimuth/operations/transfers/import-write.ts";
 import { pause, RequestError, type TableClient } from "./table-client.ts";
 
 export interface Row {
@@ -14,14 +18,17 @@ export interface Row {
   readonly key: string;
 }
 
-export interface WriterHooks {
+export interface WriterOptions {
+  readonly isNewTable: boolean;
   /** Receives each row that the cluster rejects. */
   rejected(row: Row, problem: string): void;
   /** Returns true once nothing should be retried any more. */
   readonly isStopped: () => boolean;
 }
 
-interface Unprocessed {
+interface BatchReply {
+  /** The limit of a batch, if Azimuth has executed this one as a part of an import. */
+  readonly ImportItemsMax?: number;
   readonly UnprocessedItems?: Readonly<Record<string, readonly PutRequest[]>>;
 }
 
@@ -32,25 +39,26 @@ interface PutRequest {
 /** BatchWriteItem allows 25 items and 16 MB. The lower byte limit here allows for the JSON encoding. */
 const batchItemsMax = 25;
 const batchBytesMax = 4 * 1024 * 1024;
-const concurrentBatchesMax = 16;
+const concurrentItemsMax = 16 * batchItemsMax;
 
 export class BatchWriter {
   readonly #client: TableClient;
   readonly #table: string;
-  readonly #hooks: WriterHooks;
+  readonly #options: WriterOptions;
+  #importItemsMax: number | undefined;
   #batch: Row[] = [];
   #batchBytes = 0;
   readonly #keys = new Set<string>();
   readonly #sending = new Set<Promise<void>>();
   #failure: unknown;
   #firstFailed = Infinity;
-  readonly #isOver = (): boolean => this.#failure !== undefined || this.#hooks.isStopped();
+  readonly #isOver = (): boolean => this.#failure !== undefined || this.#options.isStopped();
   written = 0;
 
-  constructor(client: TableClient, table: string, hooks: WriterHooks) {
+  constructor(client: TableClient, table: string, options: WriterOptions) {
     this.#client = client;
     this.#table = table;
-    this.#hooks = hooks;
+    this.#options = options;
   }
 
   /** Resolves when the next item may be added; `bytes` is the size of the item. */
@@ -59,8 +67,9 @@ export class BatchWriter {
     this.#keys.add(row.key);
     this.#batch.push(row);
     this.#batchBytes += bytes;
-    if (this.#batch.length === batchItemsMax || this.#batchBytes > batchBytesMax) this.#send();
-    while (this.#sending.size >= concurrentBatchesMax) await Promise.race(this.#sending);
+    const itemsMax = this.#importItemsMax ?? batchItemsMax;
+    if (this.#batch.length >= itemsMax || this.#batchBytes > batchBytesMax) this.#send();
+    while (this.#sending.size * itemsMax >= concurrentItemsMax) await Promise.race(this.#sending);
     if (this.#failure !== undefined) throw this.#failure;
   }
 
@@ -95,13 +104,15 @@ export class BatchWriter {
 
   async #write(batch: readonly Row[]): Promise<void> {
     let requests: readonly PutRequest[] = batch.map(({ item }) => ({ PutRequest: { Item: item } }));
+    const headers = this.#options.isNewTable ? { [importHeader]: "1" } : undefined;
     try {
       for (let attempt = 0; requests.length > 0; attempt++) {
         if (attempt > 0 && this.#isOver()) throw new Error("The cluster left some items unprocessed");
         if (attempt > 0) await pause(attempt);
         const input = { RequestItems: { [this.#table]: requests } };
-        const { UnprocessedItems: rest } = await this.#client.call<Unprocessed>("BatchWriteItem", input, this.#isOver);
-        const left = rest?.[this.#table] ?? [];
+        const reply = await this.#client.call<BatchReply>("BatchWriteItem", input, this.#isOver, headers);
+        this.#importItemsMax = reply.ImportItemsMax;
+        const left = reply.UnprocessedItems?.[this.#table] ?? [];
         this.written += requests.length - left.length;
         // Progress resets the backoff.
         if (left.length < requests.length) attempt = 0;
@@ -109,7 +120,9 @@ export class BatchWriter {
       }
     } catch (error) {
       if (!(error instanceof RequestError) || error.type !== "ValidationException") throw error;
-      for (const row of batch) await this.#writeOne(row);
+      // The valid rows stay a part of the import. An older router also rejects a large batch.
+      const isImport = this.#options.isNewTable && batch.length > 1;
+      for (const row of batch) await (isImport ? this.#write([row]) : this.#writeOne(row));
     }
   }
 
@@ -119,7 +132,7 @@ export class BatchWriter {
       this.written++;
     } catch (error) {
       if (!(error instanceof RequestError) || error.type !== "ValidationException") throw error;
-      this.#hooks.rejected(row, error.message);
+      this.#options.rejected(row, error.message);
     }
   }
 }

@@ -1,6 +1,8 @@
 // The BatchWriteItem operation: up to 25 puts and deletes on any tables. The router validates the request and turns
 // each entry into a PutItem or DeleteItem. Each is a separate write, so the batch is not atomic. Entries that could not
 // be executed are returned to the client as unprocessed.
+//
+// A batch of `azimuth import` may be larger. Its puts become writes of an import, and its response names that limit.
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import { DynamoDbException, validationException } from "@azimuth/model/exceptions.ts";
 import { keyMismatch, keyOfJsonItem, keyOfJsonKey, type Key } from "@azimuth/model/key.ts";
@@ -16,7 +18,7 @@ import {
 import { addIndexUnits, noIndexUnits, type CapacityMode, type IndexUnits } from "../request/capacity.ts";
 import type { DeleteItemCommand } from "./delete-item.ts";
 import { checkIndexKeysOfPut } from "./index-key-values.ts";
-import { batchWriteRequestsMax } from "../request/limits.ts";
+import { importRequestsMax, writeRequestsMax } from "../request/limits.ts";
 import type { Outcome, ParseContext } from "../operation.ts";
 import type { BatchPlan, PartResult, RouterOperation } from "../plan.ts";
 import { replicatedWriteConflict } from "../replication/strong-errors.ts";
@@ -26,6 +28,7 @@ import { objectText, throwIfRejected } from "../request/reply-text.ts";
 import { readRequest, type Members } from "../request/request-shape.ts";
 import { findActiveTable, mentionedTables } from "../request/table-name.ts";
 import { conflictError } from "../transact-plan.ts";
+import type { ImportWrite } from "../transfers/import-write.ts";
 import { checkMembers } from "../request/members/member-order.ts";
 import { collectionKey, collectionMetricsJson, type WriteOutcome } from "./write-request.ts";
 import { readContent } from "../request/content-order.ts";
@@ -87,19 +90,24 @@ function parse(input: unknown, context: ParseContext): BatchPlan {
     ([name, entries]) => [name, entries.map(readEntry)] as const,
   );
   const count = requests.reduce((sum, [, entries]) => sum + entries.length, 0);
-  if (count > batchWriteRequestsMax) throw validationException("Too many items requested for the BatchWriteItem call");
+  if (count > writeRequestsMax(context))
+    throw validationException("Too many items requested for the BatchWriteItem call");
   rejectOtherAccounts(request.RequestItems, context);
   const tables = requests.map(([name]) => findActiveTable(name, context));
+  const isImport =
+    context.isImport === true &&
+    tables.every(({ global }) => global === undefined) &&
+    requests.every(([, entries]) => entries.every(({ item }) => item !== undefined));
   const distinct = new DistinctItems();
   const parts = requests.flatMap(([name, entries], position) => {
     const table = tables[position]!;
     return entries.map((entry): Part => {
-      const command = commandOf(entry, table);
+      const command = isImport ? importWriteOf(entry, table) : commandOf(entry, table);
       distinct.add(table.tableId, command.position.key);
       return { kind: "write", command, table: name, definition: table, entry: entry.entry };
     });
   });
-  return { kind: "batch", parts, reply: (results) => reply(request, parts, results) };
+  return { kind: "batch", parts, reply: (results) => reply(request, parts, results, isImport) };
 }
 
 function readEntry(entry: WriteRequestEntry): ParsedEntry {
@@ -132,6 +140,10 @@ function commandOf({ entry, item }: ParsedEntry, table: TableDefinition): PutIte
     : { ...unconditional, operation: "PutItem", item };
 }
 
+function importWriteOf(put: ParsedEntry, table: TableDefinition): ImportWrite {
+  return { ...(commandOf(put, table) as PutItemCommand), following: [], isBesideClients: true };
+}
+
 /** Returns the key of a put. A batch reports a missing or mistyped key with a different message than PutItem. */
 function keyOfPut(table: TableDefinition, item: JsonObject): Key {
   try {
@@ -149,7 +161,12 @@ function isConflict({ refused }: Outcome): boolean {
   return refused?.type === conflictError.type || refused?.type === replicatedWriteConflict.type;
 }
 
-function reply(request: BatchWriteItemRequest, parts: readonly Part[], results: readonly PartResult[]): string {
+function reply(
+  request: BatchWriteItemRequest,
+  parts: readonly Part[],
+  results: readonly PartResult[],
+  isImport: boolean,
+): string {
   throwIfAllFailed(results);
   // The exception tells the client that nothing was applied.
   if (results.every((result) => "outcome" in result && result.outcome.refused?.type === replicatedWriteConflict.type)) {
@@ -183,5 +200,6 @@ function reply(request: BatchWriteItemRequest, parts: readonly Part[], results: 
     ),
     ConsumedCapacity: batchCapacityJson(units, request.ReturnConsumedCapacity, indexUnits),
     ItemCollectionMetrics: wantsCollections ? byTableJson(new Map(collectionLists)) : undefined,
+    ImportItemsMax: isImport ? String(importRequestsMax) : undefined,
   });
 }

@@ -6,6 +6,12 @@ export const pageBytesMax = 1024 * 1024;
 
 export const batchGetKeysMax = 100;
 export const batchWriteRequestsMax = 25;
+/** Azimuth's own limit for the batches of `azimuth import`. The request log keeps the keys of no larger request. */
+export const importRequestsMax = 100;
+
+export function writeRequestsMax({ isImport }: { readonly isImport?: boolean }): number {
+  return isImport === true ? importRequestsMax : batchWriteRequestsMax;
+}
 export const batchBytesMax = 16 * 1024 * 1024;
 
 export const scanSegmentsMax = 1_000_000;

@@ -9,6 +9,7 @@ import type { PageOutcome } from "@azimuth/operations/queries/range-read.ts";
 import { isGlobalRead } from "@azimuth/operations/replication/partition-commands.ts";
 import { readUnits, type IndexUnits } from "@azimuth/operations/request/capacity.ts";
 import { transactionFactor } from "@azimuth/operations/transactions/transact-reply.ts";
+import { isImportWrite } from "@azimuth/operations/transfers/import-write.ts";
 import { isTransactionRead } from "../transactions/transaction-reads.ts";
 import { isTransactionCommand, type PreparedOutcome } from "../transactions/transaction-writes.ts";
 
@@ -22,6 +23,7 @@ export function isCharged(command: AnyCommand): boolean {
       command.operation !== "Ledger" &&
       command.operation !== "UpdateReplication" &&
       command.operation !== "FindRecord" &&
+      !isImportWrite(command) &&
       (!isTransactionCommand(command) || command.operation === "TransactionPrepare")
     );
   }

@@ -1,17 +1,56 @@
-// Turns a write of an import into a task of the write path. It stores those items that this partition holds, and
-// nothing once the import has ended, so a late attempt cannot replace what a client has written since.
+// Turns a write of an import into a task of the write path, which stores those of its items that this partition holds.
+// The partition must hold the first item.
 import type { TableDefinition } from "@azimuth/model/table.ts";
+import { localIndexesOf } from "@azimuth/operations/index-entries.ts";
 import type { ImportWrite, ImportWriteOutcome } from "@azimuth/operations/transfers/import-write.ts";
 import { holds } from "@azimuth/placement/boundary.ts";
+import { lockKey } from "@azimuth/storage/keys/lock-key.ts";
 import type { PartitionDescriptor } from "../descriptor.ts";
+import type { ReplicaState } from "../replica-state.ts";
 import type { WriteRequest } from "../requests.ts";
 import { bulkPut, mergeTasks } from "./bulk-writes.ts";
 import { nothingToDo, type WriteTask } from "./write-task.ts";
 
 export const nothingStored: ImportWriteOutcome = { stored: 0 };
 
-/** The partition must hold the first item. */
+/** Stores nothing once ImportTable has ended, so a late attempt cannot replace what a client has written since. */
 export function importWrite(
+  descriptor: PartitionDescriptor,
+  request: WriteRequest<ImportWrite>,
+  table: TableDefinition,
+): WriteTask {
+  const all = ownItems(descriptor, request, table);
+  return {
+    ...all,
+    changesSeveralItems: true,
+    decide: (lookup, current) =>
+      current.filling === undefined ? nothingToDo(nothingStored) : all.decide(lookup, current),
+  };
+}
+
+/**
+ * Falls back to `single`, a client's put of the first item, if each change needs an entry of its own, if a local index
+ * limits the items' sizes, or if a transaction holds one of them.
+ */
+export function importBesideClients(
+  { descriptor, locks }: ReplicaState,
+  request: WriteRequest<ImportWrite>,
+  table: TableDefinition,
+  single: WriteTask,
+  recordsChanges: () => boolean,
+): WriteTask {
+  if (localIndexesOf(table).length > 0) return single;
+  const all = ownItems(descriptor, request, table);
+  return {
+    ...all,
+    decide(lookup, current) {
+      const isLocked = locks.inUse && all.keys.some((key) => lookup(lockKey(key)) !== undefined);
+      return (isLocked || recordsChanges() || current.global !== undefined ? single : all).decide(lookup, current);
+    },
+  };
+}
+
+function ownItems(
   descriptor: PartitionDescriptor,
   { command, epoch, requestToken, attempt }: WriteRequest<ImportWrite>,
   table: TableDefinition,
@@ -27,10 +66,6 @@ export function importWrite(
     token: command.position.token,
     keys: puts.keys,
     grows: "new",
-    changesSeveralItems: true,
-    decide: (lookup, current) =>
-      current.filling === undefined
-        ? nothingToDo(nothingStored)
-        : { ...puts.decide(lookup, current), outcome: { stored: own.length } },
+    decide: (lookup, current) => ({ ...puts.decide(lookup, current), outcome: { stored: own.length } }),
   };
 }

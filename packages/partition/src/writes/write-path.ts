@@ -38,7 +38,7 @@ import { arrivingWrite, bypassesJournal, hasJournalReply, replicationUpdate } fr
 import { withNewVersion } from "../global/item-versions.ts";
 import { clockPollMs, queuedChangesMax, queuedChangesOfRetriesMax, writesInFlightMax } from "../limits.ts";
 import { askAncestors, findRecord, isFindRecord } from "./ancestor-records.ts";
-import { importWrite } from "./import-write.ts";
+import { importBesideClients, importWrite } from "./import-write.ts";
 import { Overlay } from "./overlay.ts";
 import { ProposalWindow } from "./proposal-window.ts";
 import type { ReplicaState } from "../replica-state.ts";
@@ -147,7 +147,11 @@ class LeaderWritePath implements WritePath {
     const { locks, recordGenerations } = this.#state;
     const { command } = request;
     if (isApplyItem(command)) return arrivingWrite(this.#state, { ...request, command }, table);
-    if (isImportWrite(command)) return importWrite(this.#state.descriptor, { ...request, command }, table);
+    if (isImportWrite(command)) {
+      if (command.isBesideClients !== true) return importWrite(this.#state.descriptor, { ...request, command }, table);
+      const single = clientWrite(this.#deps, request, table, locks);
+      return importBesideClients(this.#state, { ...request, command }, table, single, () => this.recordsChanges);
+    }
     if (!isTransactionCommand(command)) return clientWrite(this.#deps, request, table, locks);
     locks.noteUse();
     // The next generation may start before this command is decided.

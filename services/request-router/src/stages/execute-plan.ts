@@ -6,12 +6,14 @@ import type { RespondingReplica, DispatchContext, DispatchResult } from "@azimut
 import { requestClock } from "@azimuth/cluster/delivery/load-permit.ts";
 import type { StreamRecordsOutcome } from "@azimuth/operations/operation.ts";
 import type { BatchPlan, PartResult, Plan, RangeReadPlan, StreamReadPlan } from "@azimuth/operations/plan.ts";
+import { isImportWrite } from "@azimuth/operations/transfers/import-write.ts";
 import { pacedBytesMax, withPacing } from "../load-shedding/paced-dispatcher.ts";
 import type { PipelineDeps } from "../pipeline-deps.ts";
 import type { RequestState } from "../record/request-state.ts";
 import { executeControl } from "../table-requests.ts";
 import { executeTransactGet, executeTransactWrite } from "../transactions.ts";
 import { executeSearch } from "../vector-search.ts";
+import { sendImportWrites } from "./import-batch.ts";
 
 /** The context of a request in flight. */
 interface RequestContext extends DispatchContext {
@@ -91,21 +93,12 @@ async function executeStreamRead(deps: PipelineDeps, plan: StreamReadPlan, conte
 
 async function executeBatch(deps: PipelineDeps, plan: BatchPlan, context: RequestContext): Promise<string> {
   const { requestState } = context;
-  const results = await Promise.all(
-    plan.parts.map(({ command, place }, position) =>
-      promised<DispatchResult>((done) => {
-        if (command.kind === "write") {
-          const requestToken = partToken(context.requestToken, place ?? position);
-          const hasBegun = requestState.begunPlaces?.has(place ?? position) === true;
-          deps.dispatcher.write(command, { ...context, requestToken }, (result) =>
-            done(hasBegun && result.kind === "unavailable" ? { kind: "unknown", reason: result.reason } : result),
-          );
-        } else {
-          deps.dispatcher.read(command, command.position.token, context, done);
-        }
-      }),
-    ),
+  const imported = plan.parts.flatMap(({ command }) =>
+    command.kind === "write" && isImportWrite(command) ? [command] : [],
   );
+  const results = await (imported.length > 0
+    ? sendImportWrites(deps, imported, requestState.planned, context)
+    : sendParts(deps, plan, context));
   for (const result of results) noted(result, context);
   const failures = results.filter((result): result is Failure => result.kind !== "ok");
   const gone = failures.find(({ kind }) => kind === "gone");
@@ -122,6 +115,25 @@ async function executeBatch(deps: PipelineDeps, plan: BatchPlan, context: Reques
     throw failureOf(failures.find(({ kind }) => kind === "unknown") ?? (failures[0] as Failure));
   }
   return plan.reply(results.map(partResult));
+}
+
+function sendParts(deps: PipelineDeps, plan: BatchPlan, context: RequestContext): Promise<readonly DispatchResult[]> {
+  const { requestState } = context;
+  return Promise.all(
+    plan.parts.map(({ command, place }, position) =>
+      promised<DispatchResult>((done) => {
+        if (command.kind === "write") {
+          const requestToken = partToken(context.requestToken, place ?? position);
+          const hasBegun = requestState.begunPlaces?.has(place ?? position) === true;
+          deps.dispatcher.write(command, { ...context, requestToken }, (result) =>
+            done(hasBegun && result.kind === "unavailable" ? { kind: "unknown", reason: result.reason } : result),
+          );
+        } else {
+          deps.dispatcher.read(command, command.position.token, context, done);
+        }
+      }),
+    ),
+  );
 }
 
 function partResult(result: DispatchResult): PartResult {

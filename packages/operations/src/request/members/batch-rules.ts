@@ -6,6 +6,7 @@ import {
   batchWriteRequestsMax,
   tableNameLengthMax,
   tableNameLengthMin,
+  writeRequestsMax,
 } from "../limits.ts";
 import { arnRule, isOfRegion, isTableArn, isTableName, namePattern } from "../table-name.ts";
 import type { AnyRequest, Rule } from "./common-rules.ts";
@@ -62,9 +63,9 @@ export const keyCounts: Rule = (violations, request) => {
   }
 };
 
-export const writeCounts: Rule = (violations, request) => {
+export const writeCounts: Rule = (violations, request, context) => {
   for (const [name, writes] of writesOf(request)) {
-    violations.memberLength(writes, `RequestItems.${name}.member`, 1, batchWriteRequestsMax);
+    violations.memberLength(writes, `RequestItems.${name}.member`, 1, writeRequestsMax(context));
   }
 };
 

@@ -21,7 +21,7 @@ interface ParserState {
 const stateOf = (parser: Parser): ParserState => (parser as unknown as { readonly state: ParserState }).state;
 
 /** `onCell` receives the number of cells that the current row has so far. */
-export function csvOptions(separator: string, onCell?: (cells: number) => void): Options {
+export function csvOptions(separator: string, onCell?: (cells: number) => void, rowsBefore = 0): Options {
   return {
     delimiter: separator,
     record_delimiter: ["\r\n", "\n", "\r"],
@@ -32,25 +32,62 @@ export function csvOptions(separator: string, onCell?: (cells: number) => void):
     cast(cell, { quoting, index, records }) {
       onCell?.(index + 1);
       if (index < columnsReadMax) return quoting ? cell : cell.trim();
-      throw new FileProblem(`Row ${records + 1} has more than the limit of ${figure(columnsReadMax)} columns`);
+      throw new FileProblem(
+        `Row ${rowsBefore + records + 1} has more than the limit of ${figure(columnsReadMax)} columns`,
+      );
     },
   };
 }
 
+/** Splits the lines before the first quote or very long line itself, which takes a fifth of csv-parse's time. */
 export async function* csvRows(chunks: AsyncIterable<string>, separator: string): AsyncGenerator<CsvRow> {
+  const iterator = chunks[Symbol.asyncIterator]();
+  let [row, text] = [0, ""];
+  try {
+    for (let next = await iterator.next(); next.done !== true; next = await iterator.next()) {
+      text += next.value;
+      // A carriage return at the end may be followed by a line feed.
+      const plainLine = /([^"\r\n]*)(?:\r\n|\n|\r(?!$))/y;
+      let end = 0;
+      for (let line; (line = plainLine.exec(text)?.[1]) !== undefined && line.length < columnsReadMax;) {
+        end = plainLine.lastIndex;
+        yield { row: ++row, cells: line.split(separator).map((cell) => cell.trim()) };
+      }
+      text = text.slice(end);
+      if (text.length >= columnsReadMax || text.includes('"')) break;
+    }
+    yield* parsedRows(withRest(text, iterator), separator, row);
+  } finally {
+    await iterator.return?.();
+  }
+}
+
+async function* withRest(first: string, rest: AsyncIterator<string>): AsyncGenerator<string> {
+  yield first;
+  yield* { [Symbol.asyncIterator]: () => rest };
+}
+
+/** Parses the text that follows `rowsBefore` rows with csv-parse. */
+export async function* parsedRows(
+  chunks: AsyncIterable<string>,
+  separator: string,
+  rowsBefore = 0,
+): AsyncGenerator<CsvRow> {
   // csv-parse builds an Error with a stack trace for every row of an unexpected length, even when it accepts the row.
   // That makes a file of blank lines many times slower to read, so every length is declared as the expected one.
-  const parser: Parser = parse(csvOptions(separator, (cells) => (stateOf(parser).expectedRecordLength = cells)));
+  const parser: Parser = parse(
+    csvOptions(separator, (cells) => (stateOf(parser).expectedRecordLength = cells), rowsBefore),
+  );
   const text = Readable.from(chunks, { highWaterMark: 2 });
   text.once("error", (error) => parser.destroy(error));
-  let row = 0;
+  let row = rowsBefore;
   try {
     for await (const cells of text.pipe(parser) as AsyncIterable<string[]>) {
       yield { row: ++row, cells };
     }
   } catch (error) {
     const { code, records } = error as CsvError & { readonly records?: number };
-    const rowLabel = `Row ${(records ?? row) + 1}`;
+    const rowLabel = `Row ${(records === undefined ? row : rowsBefore + records) + 1}`;
     if (code === "CSV_QUOTE_NOT_CLOSED") throw new FileProblem(`${rowLabel} has a quote (") that does not end`);
     if (code === "CSV_MAX_RECORD_SIZE") {
       const { quoting } = stateOf(parser);

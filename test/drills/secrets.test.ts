@@ -127,7 +127,7 @@ test("no secret reaches the reports of a comparison or of the search for a limit
   await run(["drill", "limit", "own.yaml", "--vary", "steps.0.ms=10..20", ...temporary]);
   assertClean([
     "drill-reports/variants.csv",
-    "drill-reports/variants/2-two/run-1.json",
+    "drill-reports/variants/2-two-/run-1.json",
     "drill-reports/own-limit/run-1.html",
   ]);
 });

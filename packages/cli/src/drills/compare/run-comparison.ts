@@ -85,15 +85,17 @@ export function checkComparison(
 
 /** Runs a drill that `checkComparison` has accepted, and prints and writes its report. */
 export async function runAndCompare(
-  context: CommandContext,
+  outer: CommandContext,
   drill: Drill,
   command: RunDrill,
   { path, baseline, ...place }: ComparisonPlan,
 ): Promise<Comparison> {
   const drills = variantsOf(drill).map((variant) => drillOfVariant(drill, variant));
   const ignored = checkForRealCluster(drills);
+  const secrets = projectSecrets(outer, { drill });
+  // The name of a variant may have the value of a variable.
+  const context = { ...outer, print: (text: string) => outer.print(secrets.removeFrom(text)) };
   if (ignored !== undefined) context.warn(ignored);
-  const secrets = projectSecrets(context, { drill });
   const folderNameOf = (name: string): string => fileNameOf(secrets.removeFrom(name)).slice(0, folderNameLengthMax);
   const variants = variantsOf(drill).map((variant, position): VariantPlan => ({
     name: variant.name,

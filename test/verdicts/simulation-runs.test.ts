@@ -8,6 +8,7 @@ import { clientWith, runScript } from "../drills/script-folder.ts";
 const brief = { cluster: { partitions: 1 }, load: { kv: 20, keys: 4 }, steady: "1s", recovery: "1s" };
 const errors = { fault: "responses", effect: "InternalServerError", for: "1s" };
 const lateKey = { ...errors, effect: "late", ms: 3_500, key: "drill-kv-3", for: "4s" };
+const silentKey = { fault: "endpoint", effect: "silent", key: "drill-kv-3", for: "1s" };
 const impatient = { kv: 20, keys: 4, retries: 0 };
 /** The load has no request from the end of the steady state until the recovery. */
 const pausing = { kv: { "0s": 20, "0.5s": 20, "0.6s": 0, "2.1s": 0, "2.2s": 20 } };
@@ -59,6 +60,17 @@ const cases: readonly (readonly [name: string, fields: object, outcome: string, 
     return [
       [`${name} with one key whose responses are late`, fields(lateKey), "failed"],
       [`${name} with such a key beside a fault of the cluster`, fields({ ...lateKey, at: "0s" }, slowDisk), "failed"],
+      [`${name} with a silent key`, fields({ ...silentKey, for: "4s" }), "failed"],
+      [`${name} with a key that is silent for less than the limit`, fields(silentKey), "passed"],
+      [
+        `${name} with failing keys that get one call each`,
+        {
+          ...fields({ ...errors, percent: 20, shareOf: "keys", for: "4s" }),
+          load: { kv: 20, reads: "0%", retries: 0 },
+        },
+        "none",
+        /untested/,
+      ],
       [`${name} with a key that is late for less than the limit`, fields({ ...lateKey, ms: 500 }), "passed"],
       [
         `${name} with a late key that gets too few calls`,

@@ -25,6 +25,8 @@ interface Load {
   readonly rareOperation?: string;
   /** The calls that meet the fault succeed after this time. */
   readonly lateMs?: number;
+  /** The calls that meet the fault fail when it ends. */
+  readonly isSilent?: boolean;
   readonly keysAt: (turn: number) => readonly number[];
   readonly fails: (key: number, at: number) => boolean;
   /** Whether each call writes a new item under its partition key. */
@@ -37,7 +39,8 @@ function traffic(load: Load): readonly RequestRecord[] {
   return Array.from({ length: Math.round(30_000 / everyMs) }, (_, turn) => {
     const [at, keys] = [turn * everyMs, keysAt(turn)];
     const operation = (turn % 5 === 0 ? rareOperation : undefined) ?? load.operation ?? "PutItem";
-    const effect = lateMs === undefined ? failed : { ended: start + at + lateMs, disturbance: "late" };
+    const failure = load.isSilent ? { ...failed, ended: times.faultsEnded } : failed;
+    const effect = lateMs === undefined ? failure : { ended: start + at + lateMs, disturbance: "late" };
     const isFaulty = at >= 10_000 && at < 25_000 && (rareOperation ?? operation) === operation;
     const down = isFaulty ? keys.filter((key) => fails(key, at)) : [];
     const UnprocessedItems = {
@@ -152,6 +155,40 @@ test("a key whose calls all wait has an outage until the first of them succeeds"
     /^untested: calls to the table Things waited for 6 s, and their keys got too few/,
   );
   assert.match(judge(once, false).text, /^passed: 0 ms/);
+});
+
+test("a key or an operation whose calls hang until the fault ends has an outage", () => {
+  const silent = { keysAt: inTurn, fails: (key: number) => key === 3, isSilent: true };
+  assert.equal(judge(silent, true).text, "failed: writes to 5% of the keys of the table Things failed for 14 s");
+  assert.equal(
+    judge({ ...silent, keysAt: (turn) => [turn], fails: () => true, rareOperation: "DeleteItem" }).text,
+    "failed: writes to the table Things with DeleteItem failed for 15 s",
+  );
+  const once = { ...silent, keysAt: (turn: number) => [turn] };
+  assert.match(judge({ ...once, fails: (key) => key === 300 }, true).text, /^untested: .* failed for 13 s/);
+});
+
+test("calls that hang at random are no outage of a key or an operation", () => {
+  for (let seed = 1; seed <= 5; seed++) {
+    const random = createSeededRandom(seed);
+    for (const keys of [20, 500]) {
+      for (const rate of [0.05, 0.3, 0.6]) {
+        const load = { keysAt: () => [random.integer(keys)], fails: () => random.chance(rate), isSilent: true };
+        for (const each of [load, { ...load, rareOperation: "DeleteItem" }]) {
+          const { certain, ofOperation } = findKeysOutages("Things", callsOf(traffic(each)), {});
+          assert.deepEqual([certain, ofOperation], [undefined, undefined], `${keys} keys, ${rate}, seed ${seed}`);
+        }
+      }
+    }
+  }
+});
+
+test("many random errors beside an unavailable key do not make it pass", () => {
+  for (let seed = 1; seed <= 5; seed++) {
+    const random = createSeededRandom(seed);
+    const fails = (key: number, at: number) => (key === 3 && at < 17_000) || random.chance(0.6);
+    assert.doesNotMatch(judge({ keysAt: inTurn, fails }, true).text, /^passed/, `seed ${seed}`);
+  }
 });
 
 test("random delays, and slow calls that no fault has delayed, are no outage of a key or an operation", () => {

@@ -3,7 +3,7 @@ import { locateItem } from "@azimuth/runs/cluster/cluster-view.ts";
 import { profileOf } from "@azimuth/runs/loads/all-loads.ts";
 import { findDoubt } from "@azimuth/runs/measures/bound-doubts.ts";
 import { checkBound } from "@azimuth/runs/measures/bounds.ts";
-import { delaysOf } from "@azimuth/runs/measures/delayed-keys.ts";
+import { keyEffectsOf } from "@azimuth/runs/measures/delayed-keys.ts";
 import { measureRecord, type Measured } from "@azimuth/runs/measures/measure-record.ts";
 import {
   isRegularRejection,
@@ -56,7 +56,7 @@ function recordOf({ drill, times, faults, observed }: History, calls: readonly C
   const spans = faults.map(({ fault, spec, operation, began, ended }) => ({
     description: fault,
     isFault: !operation,
-    delays: delaysOf(spec),
+    ...keyEffectsOf(spec),
     began,
     ended,
   }));

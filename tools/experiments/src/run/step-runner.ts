@@ -11,7 +11,7 @@ import type { ClusterView } from "@azimuth/runs/cluster/cluster-view.ts";
 import type { ClusterWatch } from "@azimuth/runs/cluster/cluster-watch.ts";
 import { describeNodeStep, targetsOf, type NodeStep } from "@azimuth/runs/cluster/node-steps.ts";
 import { performOperation } from "@azimuth/runs/cluster/perform-operation.ts";
-import { delaysOf } from "@azimuth/runs/measures/delayed-keys.ts";
+import { keyEffectsOf, type KeyEffects } from "@azimuth/runs/measures/delayed-keys.ts";
 import type { StepSpan } from "@azimuth/runs/record/run-record.ts";
 import { awaitedCalls, describeClientStep, type ClientStep } from "@azimuth/runs/script/client-steps.ts";
 import { DrillFaults } from "@azimuth/simulation/faults/drill-faults.ts";
@@ -156,7 +156,7 @@ export class StepRunner {
     const { names, peers } = sides;
     if (names.length === 0) return onInjected?.();
     onBegun?.();
-    const span = this.#addSpan(withNames(describeFault(fault), fault.target, names), true, delaysOf(fault));
+    const span = this.#addSpan(withNames(describeFault(fault), fault.target, names), true, keyEffectsOf(fault));
     if (isNetworkFault(fault.kind) && otherSideOf(view, sides).length === 0) {
       this.problems.push(`The step "${span.description}" found no link to affect.`);
     }
@@ -242,9 +242,9 @@ export class StepRunner {
     return false;
   }
 
-  #addSpan(description: string, isFault: boolean, delays?: StepSpan["delays"]): StepSpan {
+  #addSpan(description: string, isFault: boolean, effects?: KeyEffects): StepSpan {
     const now = this.#cluster.world.now();
-    const span = { description, isFault, delays, began: now, ended: now };
+    const span = { description, isFault, ...effects, began: now, ended: now };
     this.#spans.push(span);
     return span;
   }

@@ -22,16 +22,19 @@ export interface DelayedKeys {
   readonly waits: readonly Wait[];
 }
 
-export function delaysOf(fault: Parameters<typeof selectsKeys>[0]): StepSpan["delays"] {
-  if (propertiesOf(fault).delays !== "responses") return undefined;
-  return selectsKeys(fault) ? "keys" : "requests";
+export type KeyEffects = Pick<StepSpan, "delaysResponses" | "selectsKeys">;
+
+export function keyEffectsOf(fault: Parameters<typeof selectsKeys>[0]): KeyEffects {
+  return { delaysResponses: propertiesOf(fault).delays === "responses", selectsKeys: selectsKeys(fault) };
 }
 
 /** A client cannot see which responses a fault has delayed, so each slow one counts while such a fault is active. */
 export function mayBeDelayed(attempt: Period, steps: readonly StepSpan[]): boolean {
   return (
     durationOf(attempt) >= outageMsMin &&
-    steps.some(({ delays, began, ended }) => delays !== undefined && began <= attempt.ended && ended >= attempt.began)
+    steps.some(
+      ({ delaysResponses, began, ended }) => delaysResponses && began <= attempt.ended && ended >= attempt.began,
+    )
   );
 }
 

@@ -34,8 +34,8 @@ export interface KeyOutage extends Period {
 export interface UnavailableKeys {
   readonly outages: readonly KeyOutage[];
   /**
-   * The periods in which attempts kept failing, and hardly any of their keys succeeded again. Keys that get one call
-   * each cannot show whether they are unavailable, or have met random errors.
+   * The periods in which attempts kept failing, and hardly any of their keys succeeded again, and those in which one
+   * key only failed. Keys that get few calls cannot show whether they are unavailable, or have met random errors.
    */
   readonly unretried: readonly Period[];
 }
@@ -51,7 +51,7 @@ interface Use extends Period {
 }
 
 export function findUnavailableKeys(attempts: readonly KeyAttempt[]): UnavailableKeys {
-  if (attempts.filter(hasFailed).length < 2) return { outages: [], unretried: [] };
+  if (!attempts.some(hasFailed)) return { outages: [], unretried: [] };
   const uses = usesOf(attempts);
   const errors = new RandomErrors(attempts, uses);
   const failing = new Set(uses.filter(hasFailed).map(({ key }) => key));
@@ -59,11 +59,13 @@ export function findUnavailableKeys(attempts: readonly KeyAttempt[]): Unavailabl
     uses.filter(({ key }) => failing.has(key)),
     ({ key }) => key,
   );
+  const byPartition = Map.groupBy(uses.filter(hasFailed), ({ partition }) => partition);
   return {
     outages: [...byKey.values()].flatMap((own) => findOutagesOfKey(own, errors)),
-    unretried: [...Map.groupBy(uses.filter(hasFailed), ({ partition }) => partition).values()].flatMap((own) =>
-      findUnretried(own, errors),
-    ),
+    unretried: [
+      ...[...byPartition.values()].flatMap((own) => findUnretried(own, errors)),
+      ...[...byKey.values()].flatMap((own) => findUnservedPeriods(own).flatMap(failingPartsOf)),
+    ],
   };
 }
 
@@ -107,6 +109,13 @@ function findOutagesOfKey(uses: readonly Use[], errors: RandomErrors): readonly 
   return findUnservedPeriods(uses).flatMap(judge);
 }
 
+/** Leaves out the time without calls between two failures. */
+function failingPartsOf(period: UnservedPeriod<Use>): readonly Period[] {
+  const { began, ended, requests } = period;
+  if (durationOf(period) < outageMsMin || !requests.some(hasFailed)) return [];
+  return splitAtIdleTime(period)?.flatMap(failingPartsOf) ?? [{ began, ended }];
+}
+
 /** `failures` are those of one partition. */
 function findUnretried(failures: readonly Use[], errors: RandomErrors): readonly Period[] {
   const series: Use[][] = [];
@@ -127,13 +136,13 @@ function findUnretried(failures: readonly Use[], errors: RandomErrors): readonly
   });
 }
 
-/** The ends of some attempts, by their result. */
+/** The starts of failures and the ends of successes. Silent attempts all end together, with their fault. */
 class Results {
   readonly failed: Times;
   readonly succeeded: Times;
 
   constructor(attempts: readonly (Period & { readonly hasSucceeded: boolean })[]) {
-    this.failed = endsOf(attempts.filter(hasFailed));
+    this.failed = new Times(attempts.filter(hasFailed).map(({ began }) => began));
     this.succeeded = endsOf(attempts.filter(({ hasSucceeded }) => hasSucceeded));
   }
 }
@@ -177,8 +186,8 @@ class RandomErrors {
   /** Keeps one of the failures that fell into the same outage of the table or of their partition. */
   separateOf(failures: readonly Use[]): readonly Use[] {
     let position = 0;
-    return failures.filter(({ partition, ended }, at) => {
-      const since = { began: (failures[position] as Use).ended, ended };
+    return failures.filter(({ partition, began }, at) => {
+      const since = { began: (failures[position] as Use).began, ended: began };
       const haveOthersFailed = (this.#byPartition.get(partition) as Results).failed.countIn(since) > at - position;
       const isSeparate =
         at === 0 || this.wasServed(partition, since) || (!haveOthersFailed && this.#all.succeeded.countIn(since) > 0);
@@ -196,7 +205,12 @@ class RandomErrors {
     const rate =
       similar === undefined ? 0 : similar.recovered.countIn(period) / (similar.succeeded.countIn(period) + 1);
     // The better of two estimates is taken, which doubles the chance.
-    const ofOthers = 2 * Math.min(chanceAmong(this.#all, failures.length), chanceAmong(this.#enclosed, 0));
+    const ofOthers =
+      2 *
+      Math.min(
+        chanceAmong(this.#all, failures.filter(({ began }) => began > period.began).length),
+        chanceAmong(this.#enclosed, 0),
+      );
     return this.#series * Math.max(ofOthers, Math.max(rate, ownRate) ** further);
   }
 }

@@ -5,7 +5,7 @@ import type { Evidence, Period, Schedule } from "../record/run-record.ts";
 import { durationOf, maxOf } from "./arithmetic.ts";
 import { findDelayedKeys, mayBeDelayed, type DelayableAttempt } from "./delayed-keys.ts";
 import { never } from "./measure.ts";
-import { findUnavailableKeys, type KeyOutage } from "./unavailable-keys.ts";
+import { findUnavailableKeys } from "./unavailable-keys.ts";
 import { findUnservedPeriods } from "./unserved-periods.ts";
 
 type Writes = Schedule & Pick<Evidence, "requests" | "partitionOf">;
@@ -31,21 +31,21 @@ export function writeOutageOf(record: Writes & Pick<Evidence, "events">): number
       periods.filter((period) => period.partition === partition),
     ),
   );
-  const ofKeys = outagesOfKeys(attemptsOf(record)).filter(({ isDoubtful }) => !isDoubtful);
+  const attempts = attemptsOf(record);
+  const ofKeys = [...findUnavailableKeys(attempts).outages, ...findDelayedKeys(attempts).outages].filter(
+    ({ isDoubtful }) => !isDoubtful,
+  );
   return maxOf([...ofPartitions, ...ofKeys.map(durationOf)]);
 }
 
 export function doubtOfWriteOutage(record: Writes, msMax: number): string | undefined {
   const requests = record.requests.filter(({ ended }) => ended >= record.times.measuredFrom);
   const attempts = attemptsOf({ ...record, requests });
-  const waits = record.steps.some(({ delays }) => delays === "keys") ? findDelayedKeys(attempts).waits : [];
-  return [...outagesOfKeys(attempts), ...waits].some((period) => durationOf(period) > msMax)
+  const [failed, delayed] = [findUnavailableKeys(attempts), findDelayedKeys(attempts)];
+  const open = record.steps.some(({ selectsKeys }) => selectsKeys) ? [...failed.unretried, ...delayed.waits] : [];
+  return [...failed.outages, ...delayed.outages, ...open].some((period) => durationOf(period) > msMax)
     ? "the writes were too few to tell whether a key was unavailable for longer"
     : undefined;
-}
-
-function outagesOfKeys(attempts: readonly DelayableAttempt[]): readonly KeyOutage[] {
-  return [...findUnavailableKeys(attempts).outages, ...findDelayedKeys(attempts).outages];
 }
 
 function attemptsOf({ requests, partitionOf, steps }: Writes): readonly DelayableAttempt[] {

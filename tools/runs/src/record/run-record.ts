@@ -74,8 +74,9 @@ export interface Period {
 export interface StepSpan {
   readonly description: string;
   readonly isFault: boolean;
-  /** Present for a fault that delays responses: those of certain keys, or of any requests. */
-  readonly delays?: "keys" | "requests" | undefined;
+  readonly delaysResponses?: boolean;
+  /** Whether it is a fault that affects the same keys again and again. */
+  readonly selectsKeys?: boolean;
   readonly began: number;
   ended: number;
 }

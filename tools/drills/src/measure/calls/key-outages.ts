@@ -151,7 +151,7 @@ function unprocessedTestOf({ operation, output = "", keys }: RequestRecord, tabl
 
 /** Yields the attempts with whole keys, and if those have two attributes, with each of them alone. */
 function* divisionsOf(whole: readonly Attempt[]): Generator<readonly Attempt[]> {
-  if (whole.filter(({ hasSucceeded }) => !hasSucceeded).length < 2 && !whole.some(({ isDelayed }) => isDelayed)) return;
+  if (whole.every(({ hasSucceeded, isDelayed }) => hasSucceeded && !isDelayed)) return;
   yield whole;
   const affected = whole.flatMap(({ hasSucceeded, isDelayed, keys }) =>
     hasSucceeded && !isDelayed ? [] : keys.slice(0, 1),

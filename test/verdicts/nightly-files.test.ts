@@ -14,7 +14,13 @@ import { recoveryWatch } from "@azimuth/cli/drills/jobs/cluster-recovery.ts";
 import { compareReports } from "@azimuth/cli/drills/compare/compare-reports.ts";
 import { drillsNamed } from "@azimuth/cli/drills/jobs/drill-folders.ts";
 import { earlierReportsMax } from "@azimuth/cli/drills/earlier-reports.ts";
-import { keepEarlierReports, takeReports, writeFiles, writeReports } from "@azimuth/cli/drills/report-files.ts";
+import {
+  keepEarlierReports,
+  keepOtherReports,
+  takeReports,
+  writeFiles,
+  writeReports,
+} from "@azimuth/cli/drills/report-files.ts";
 import { seriesIn } from "@azimuth/cli/drills/compare/saved-runs.ts";
 import { findInvocation } from "@azimuth/cli/invocation.ts";
 
@@ -68,6 +74,31 @@ test("an earlier report is moved aside with its runs, and the user's files stay"
   assert.deepEqual(contents("*.{xml,csv}"), ["second", "other"]);
   assert.deepEqual(contents("a.earlier/*/{a.*,a/1-a/run-1.html}"), ["rows", "first", "run"]);
   assert.deepEqual(fs.readdirSync(at("a")), ["empty", "notes.html"]);
+});
+
+test("real and simulated runs of one name keep the runs to which their reports link", (own) => {
+  const { folder, context, at, contents } = openFolder(own);
+  const simulate = (seed: number): void => {
+    writeReports(context, at("a/check-1/run-1"), verdict("a", seed));
+    keepOtherReports(context, at("a"), "simulated");
+    writeFiles(context, at("a"), { html: `simulated ${seed}`, "series.csv": "" });
+  };
+  const run = (seed: number): void => {
+    keepEarlierReports(context, at("a"));
+    writeReports(context, at("a/1-a/run-1"), verdict("a", seed));
+    writeFiles(context, at("a"), { html: `real ${seed}` });
+  };
+  const seedsIn = (path: string) => seriesIn(folder, path).flatMap(({ runs }) => runs.map(({ seed }) => seed));
+  simulate(1);
+  assert.deepEqual(seedsIn("a"), [1]);
+  run(2);
+  assert.deepEqual([contents("*.html"), seedsIn("a/check-1"), seedsIn("a")], [["real 2", "simulated 1"], [1], [2]]);
+  simulate(3);
+  assert.deepEqual(contents("*.html"), ["simulated 3", "real 2"]);
+  run(4);
+  assert.deepEqual(contents("*.html"), ["real 4", "simulated 3"]);
+  assert.deepEqual(contents("a.earlier/*/a.real.html"), ["real 2"]);
+  assert.equal(contents("a.earlier/*/a/1-a/run-1.html").length, 1);
 });
 
 test("only the latest of the earlier reports are kept, and a changed one is never deleted", (own) => {

@@ -20,6 +20,8 @@ import { isReportNameTaken } from "./report-names.ts";
 export type MoveEarlier = (prefix?: string) => void;
 
 export const earlierSuffix = ".earlier";
+/** The name of a folder with real runs of `simulate --check`, to which the simulation's report links. */
+export const checkFolderName = /^check-\d+$/;
 /** The number of earlier reports that are kept for each name. */
 export const earlierReportsMax = 20;
 const timeName = /^\d{4}-\d\d-\d\dT\d\d-\d\d-\d\d\.\d{3}Z$/;
@@ -28,7 +30,9 @@ const writerNumber = /\.\d+$/;
 
 /** Lists the reports at `path`, with those of their runs in the folder of that name. */
 export function findEarlierReports(path: string, extensions: readonly string[]): MoveEarlier {
-  const runs = filesIn(path, 1).filter((file) => extensions.some((extension) => file.endsWith(`.${extension}`)));
+  const runs = filesIn(path, 1)
+    .filter((file) => extensions.some((extension) => file.endsWith(`.${extension}`)))
+    .filter((file) => dirname(file) === path || !checkFolderName.test(basename(dirname(file))));
   const left = new Set([...extensions.map((extension) => `${path}.${extension}`), ...runs].filter(isGenerated));
   let target: string | undefined;
   return (prefix = "") => {

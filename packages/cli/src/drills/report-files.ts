@@ -78,7 +78,8 @@ export function writeComparison(context: SecretsContext, path: string, compariso
 export function earlierReportsAt(context: CommandContext, path: string): MoveEarlier {
   keepOtherReports(context, path, "real");
   moveNumberedReports(path, extensions);
-  return findEarlierReports(path, extensions);
+  // The report that a simulation has displaced links to the runs that are moved.
+  return findEarlierReports(path, [...extensions, ...sharedExtensions.map((extension) => `real.${extension}`)]);
 }
 
 export function keepEarlierReports(context: CommandContext, path: string): void {
@@ -92,6 +93,7 @@ export function keepEarlierVerdict(path: string): void {
 
 /** Renames the reports at `path` if the other engine has written them, because both use the name of the file. */
 export function keepOtherReports({ warn, invocation }: CommandContext, path: string, own: "real" | "simulated"): void {
+  if (own === "simulated") for (const extension of sharedExtensions) removeGenerated(`${path}.simulated.${extension}`);
   const earlier = existsSync(`${path}.series.csv`) ? "simulated" : "real";
   if (earlier === own || !isGenerated(`${path}.html`)) return;
   if (earlier === "real") findEarlierReports(`${path}.real`, sharedExtensions)();

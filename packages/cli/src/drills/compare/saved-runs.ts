@@ -8,7 +8,7 @@ import { measuredRuns, type VariantRuns } from "@azimuth/drills/judge/compare/va
 import { fileBytesMax } from "@azimuth/foundation/real-input-file.ts";
 import { CommandError } from "../../command-error.ts";
 import { readTextFile, unreadable } from "../../read-file.ts";
-import { earlierSuffix } from "../earlier-reports.ts";
+import { checkFolderName, earlierSuffix } from "../earlier-reports.ts";
 
 /** A download may add a folder, and the runs of a comparison are two folders deep. */
 const depthMax = 2;
@@ -29,7 +29,11 @@ export function seriesIn(folder: string, path: string, depth = 0): readonly Vari
   const own = names.filter((name) => !isOutdated(name)).flatMap(seriesOf);
   if (own.length > 0 || depth === depthMax) return merged(own);
   const inner = entries.filter((entry) => entry.isDirectory() && !entry.name.endsWith(earlierSuffix));
-  return merged(inner.flatMap(({ name }) => seriesIn(folder, join(path, name), depth + 1)));
+  // The runs that checked a simulation stay beside those of a later drill.
+  const { checks = [], others = checks } = Object.groupBy(inner, ({ name }) =>
+    checkFolderName.test(name) ? "checks" : "others",
+  );
+  return merged(others.flatMap(({ name }) => seriesIn(folder, join(path, name), depth + 1)));
 }
 
 /** Returns the name that the report of a single run of the variant has. */

@@ -80,6 +80,18 @@ const cases: readonly (readonly [name: string, fields: object, outcome: string, 
       ],
     ];
   }),
+  [
+    "stale reads while all reads fail",
+    {
+      load: { kv: 20, keys: 4, consistency: "eventual" },
+      steps: [
+        { ...errors, operation: "GetItem", for: "2s" },
+        { at: "0.5s", fault: "stale-reads", for: "1s" },
+      ],
+    },
+    "none",
+    noRequest,
+  ],
   ["a delay of 0 ms", { steps: [{ fault: "delay", target: "az-1", ms: 0, for: "1s" }] }, "none", noRequest],
   ["a response that is 0 ms late", { steps: [{ ...errors, effect: "late", ms: 0 }] }, "none", noRequest],
   [

@@ -76,6 +76,12 @@ export function doesNothing(
   return affects !== undefined && (percent === 0 || (usesTime && ms === 0 && jitterMs === 0));
 }
 
+/** Returns whether the fault only makes reads return outdated items, so that a read that fails does not test it. */
+export function needsResult(fault: AnyFault): boolean {
+  const { affects } = propertiesOf(fault);
+  return affects === "eventual-reads" || affects === "index-reads";
+}
+
 /** Returns the longest delay that the fault adds, or undefined if it adds none or sets no limit. */
 export function delayMsOf(fault: AnyFault & { readonly ms?: number; readonly jitterMs?: number }): number | undefined {
   const { ms, jitterMs = 0 } = fault;

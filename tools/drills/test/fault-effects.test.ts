@@ -62,6 +62,13 @@ test("no request tests a step of an unknown kind, or a fault of a service", () =
   assert.equal(countUnanswered(logged({ kind: "meteor" }), callsOf([requests.put])), 0);
 });
 
+test("a read that fails tests neither stale reads nor an index lag", () => {
+  const failed = { ...requests.index, status: 500, error: "InternalServerError" };
+  for (const fault of [{ kind: "stale-reads" }, { kind: "index-lag", ms: 500 }]) {
+    assert.deepEqual([count(fault, [requests.put, requests.index]), count(fault, [requests.put, failed])], [1, 0]);
+  }
+});
+
 test("a selecting fault counts the requests that got its effect", () => {
   for (const { name: kind, example } of catalogEntries.filter(({ affects }) => affects === "selected")) {
     const selected = request(5, "UpdateItem", key("a"), serializeEffect(String(example["effect"])));

@@ -3,7 +3,7 @@
 import { mayAffect, type RequestOutline } from "@azimuth/faults/affected-requests.ts";
 import type { Fault } from "@azimuth/faults/fault.ts";
 import { isNetworkFault, isReplicationFault, isResponseFault } from "@azimuth/faults/fault-names.ts";
-import { doesNothing, isInstant, propertiesOf, stopsRouters } from "@azimuth/faults/fault-properties.ts";
+import { doesNothing, isInstant, needsResult, propertiesOf, stopsRouters } from "@azimuth/faults/fault-properties.ts";
 import { matchesKeyText, namesKeys, type KeyFilter } from "@azimuth/faults/key-filter.ts";
 import { injectedEffect } from "@azimuth/faults/legacy-names.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
@@ -12,7 +12,7 @@ import { isRegionName } from "@azimuth/regions/region-names.ts";
 import { requestKindOf } from "@azimuth/runs/record/recorded-request.ts";
 import { namesProgram } from "@azimuth/zonal-service/instances/placement.ts";
 import type { LoggedFault } from "../evidence/logged-fault.ts";
-import { wasRejectedEarly, type Call } from "../evidence/traffic/calls.ts";
+import { hasFailed, wasRejectedEarly, type Call } from "../evidence/traffic/calls.ts";
 import { tableKey } from "../evidence/traffic/table-definitions.ts";
 import { isCatalogFault } from "../spec/drill.ts";
 import { beforeFaultMs } from "../spec/thresholds.ts";
@@ -76,7 +76,9 @@ function selectAffected(
   const matching = candidates.filter((request) =>
     mayAffect(fault, { ...outlineOf(request), ...(isScenario === true && { isConsistent: false }) }),
   );
-  const onItems = matching.filter((request) => !wasRejectedEarly(request));
+  const onItems = matching.filter(
+    (request) => !wasRejectedEarly(request) && !(needsResult(fault) && hasFailed(request)),
+  );
   const filter = fault as KeyFilter;
   const matchesKeys = (request: RequestRecord): boolean => !namesKeys(filter) || hasKey(filter, request, tables);
   switch (affects) {

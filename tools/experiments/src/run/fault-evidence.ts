@@ -3,7 +3,7 @@
 // run, and before each fault. Any other step needs a call of the load, of a kind that the catalog says it affects.
 import { mayAffect } from "@azimuth/faults/affected-requests.ts";
 import { isRequestFault, isResponseFault, type RequestFault } from "@azimuth/faults/fault-names.ts";
-import { doesNothing, propertiesOf } from "@azimuth/faults/fault-properties.ts";
+import { doesNothing, needsResult, propertiesOf } from "@azimuth/faults/fault-properties.ts";
 import { matchesKeyText, namesKeys } from "@azimuth/faults/key-filter.ts";
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import { injectedEffect } from "@azimuth/faults/legacy-names.ts";
@@ -74,7 +74,9 @@ export class FaultEvidence {
     if (affects === "impaired" && this.#others.length === 1) return false;
     // The effects of a restart, a lost disk or a change of nodes outlast the step.
     const ended = duration === "required" ? span.ended : Infinity;
-    if (call.ended < span.began || call.began > ended) return false;
+    const periods =
+      fault && needsResult(fault) ? call.attempts.filter(({ outcome }) => outcome === "completed") : [call];
+    if (periods.every((period) => period.ended < span.began || period.began > ended)) return false;
     const isConsistent = call.isConsistent ?? !profileOf(this.#point.load).hasEventualReads;
     return fault === undefined || mayAffect(fault, { ...call, isConsistent });
   }

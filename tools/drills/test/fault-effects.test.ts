@@ -10,6 +10,7 @@ import type { LoggedFault } from "../src/evidence/logged-fault.ts";
 import { callsOf } from "../src/evidence/traffic/calls.ts";
 import { countTouched, countUnanswered } from "../src/measure/fault-effects.ts";
 import { findStarvedCalls } from "../src/measure/overload.ts";
+import { OwnDelay } from "../src/measure/own-delay.ts";
 import type { StepFault } from "../src/spec/drill.ts";
 import { key, request, start, tables } from "./fixtures.ts";
 
@@ -120,7 +121,12 @@ test("a call without a response tests only the faults that can affect it", () =>
 
 test("a busy machine, and not the loss of one node, explains a slow call long after any outage began", () => {
   const calls = callsOf([request(20_000, "PutItem", {}, { ended: start + 22_000 })]);
-  const machine = { periods: [{ began: start, ended: start + 40_000 }], clause: "", note: undefined };
+  const machine = {
+    periods: [{ began: start, ended: start + 40_000 }],
+    clause: "",
+    note: undefined,
+    stalled: new OwnDelay([]),
+  };
   const isExcused = (spec: object): boolean =>
     findStarvedCalls(calls, [{ ...logged({ ...spec, target: "node-1" }), ended: start + 40_000 }], machine).length > 0;
   for (const { name: kind } of catalogEntries) if (propertiesOf({ kind }).outage) assert.ok(isExcused({ kind }), kind);

@@ -3,8 +3,11 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { LoggedFault } from "../src/evidence/logged-fault.ts";
 import { callsOf } from "../src/evidence/traffic/calls.ts";
+import { judgeCallAssertion } from "../src/judge/excuse-overload.ts";
+import { computeCallStats } from "../src/measure/calls/call-stats.ts";
 import { describeOverload, findStarvedCalls, measureMachine } from "../src/measure/overload.ts";
 import { OwnDelay } from "../src/measure/own-delay.ts";
+import { measureResilience } from "../src/measure/resilience/resilience.ts";
 import { key, request, start } from "./fixtures.ts";
 
 type Overrides = Parameters<typeof request>[3];
@@ -100,6 +103,22 @@ test("a slow machine explains a timeout during the loss of one zone, even if oth
   );
   assert.equal(isExplained([], seconds(5, 7)), false);
   assert.equal(isExplained([], seconds(0, 30), seconds(6, 6.01)), false);
+});
+
+test("traffic that stops while the machine is stalled fails no assertion, but busy CPUs do not excuse it", () => {
+  const own = { ...times, faultsBegan: start + 5_000, faultsEnded: start + 10_000 };
+  const calls = callsOf(Array.from({ length: 120 }, (_, turn) => request(turn * 100, "GetItem", key())));
+  const stats = computeCallStats(calls, own);
+  const none = { findings: [], warnings: [], analysed: 0, unanalysedTables: [], hasFaults: true };
+  const evidence = { ...none, calls, stats, times: own, resilience: measureResilience(calls, own, stats) };
+  const machines = [{ stalls: [seconds(12, 29)] }, { stalls: [seconds(12, 15)] }, { overloads: [seconds(0, 30)] }];
+  for (const kind of ["outage", "recovery"] as const) {
+    const results = machines.map((each) => {
+      const history = { drill: { assertions: [] }, faults: [], log: {}, machine: measureMachine({ times, ...each }) };
+      return judgeCallAssertion({ kind, msMax: 5_000 }, evidence, history as never).result.result;
+    });
+    assert.deepEqual(results, ["untested", "failed", "failed"], kind);
+  }
 });
 
 test("overlapping delays count once, and explain a request by their share of it or by their aftermath", () => {

@@ -11,7 +11,7 @@ import { durationOf } from "../measure/raised-latency.ts";
 import { findAbsentInstances } from "../measure/users/absent-instances.ts";
 import { countsUnderOverload } from "../rules/apply-rules.ts";
 import type { UserAssertion } from "../spec/drill.ts";
-import { slowMs } from "../spec/thresholds.ts";
+import { collapsedShare, slowMs } from "../spec/thresholds.ts";
 import { checkAssertion, type Evidence } from "./assertions.ts";
 import { limitsFailures } from "./call-limits.ts";
 import type { DrillVerdict } from "./drill-verdict.ts";
@@ -70,11 +70,19 @@ export function judgeCallAssertion(
   const calls = evidence.calls.map((call) =>
     starved.has(call) && call.ended >= times.faultsBegan ? answeredAtOnce(call) : call,
   );
-  // Both sides are measured alike, so that only the changed calls can make the difference.
-  const failsWith = (own: readonly Call[]): boolean =>
-    checkAssertion(assertion, { ...evidence, calls: own, stats: computeCallStats(own, times, log.unserved) }).result ===
-    "failed";
-  return failsWith(evidence.calls) && !failsWith(calls) ? drop(result) : { result };
+  // A stalled machine sends no calls. Busy CPUs excuse no loss of traffic, because the application may be spinning.
+  const { trafficLosses } = evidence.stats;
+  const isLossExplained =
+    trafficLosses.length > 0 &&
+    trafficLosses.every(
+      ({ since }) => machine.stalled.percentIn({ began: since, ended: times.ended }) >= 100 * (1 - collapsedShare),
+    );
+  // Both sides are measured alike, so that only what the machine explains can make the difference.
+  const failsWith = (own: readonly Call[], expectsTraffic: boolean): boolean => {
+    const stats = computeCallStats(own, times, log.unserved, expectsTraffic);
+    return checkAssertion(assertion, { ...evidence, calls: own, stats }).result === "failed";
+  };
+  return failsWith(evidence.calls, true) && !failsWith(calls, !isLossExplained) ? drop(result) : { result };
 }
 
 function answeredAtOnce(call: Call): Call {

@@ -103,6 +103,8 @@ function wasShed(request: RequestRecord): boolean {
 /** The time in which the machine did not keep up with a drill that has no service. */
 export interface SlowMachine {
   readonly periods: readonly Timed[];
+  /** The time in which the drill's own process did not run. */
+  readonly stalled: OwnDelay;
   /** For example "its CPUs were fully busy for 20 s". */
   readonly clause: string;
   /** Present if that was long enough to distort the drill's times. */
@@ -125,6 +127,7 @@ export function measureMachine({
   const isSevere = isStalled || (busy.percentIn(times) > busyTimePercentMax && busy.msIn(times) > aftermathMs);
   return {
     clause,
+    stalled,
     periods: isStalled ? [...overloads, ...stalls] : overloads,
     note: isSevere ? `${overloadNoteStart} the measured times are unreliable: ${clause}.` : undefined,
   };

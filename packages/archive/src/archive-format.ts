@@ -33,7 +33,7 @@ const version = 1;
 const [changesKind, itemsKind, descriptionKind, boundedChangesKind] = [1, 2, 3, 4];
 const headBytes = 6;
 const crcBytes = 4;
-/** The spare capacity of a writer of changes, beyond the expected size. */
+/** The spare capacity of a writer, beyond the expected size. */
 const spareBytes = 64 << 10;
 
 /** Encodes changes one by one and copies them, so that their source buffers need not be kept. */
@@ -76,15 +76,14 @@ export function encodeChanges(changes: readonly ArchivedChange[], range?: Bounde
   return writer.finish();
 }
 
-export function decodeChanges(name: string, object: Uint8Array): readonly ArchivedChange[] {
+/** Decodes the changes as they are iterated. They are views of `object`. */
+export function* decodeChanges(name: string, object: Uint8Array): Generator<ArchivedChange> {
   const reader = open(name, kindOfChanges(object), object);
   if (kindOfChanges(object) === boundedChangesKind) readRange(reader);
-  const changes: ArchivedChange[] = [];
   while (reader.remaining > 0) {
     const [index, time, kind, key] = [reader.varint(), reader.varint(), reader.uint8(), reader.bytes()];
-    changes.push({ index, time, key, value: kind === 1 ? reader.bytes() : undefined });
+    yield { index, time, key, value: kind === 1 ? reader.bytes() : undefined };
   }
-  return changes;
 }
 
 /** Returns the content of a snapshot's completion marker, which is empty if its name holds the range. */
@@ -105,20 +104,33 @@ function kindOfChanges(object: Uint8Array): number {
   return object[5] === boundedChangesKind ? boundedChangesKind : changesKind;
 }
 
-export function encodeItems(items: readonly ArchivedItem[]): Uint8Array {
-  const writer = begin(
-    itemsKind,
-    items.reduce((sum, { key, value }) => sum + key.length + value.length + 12, 16),
-  );
-  for (const { key, value } of items) writer.bytes(key).bytes(value);
-  return end(writer);
+/** Encodes items one by one and copies them, as ChangesWriter does. */
+export class ItemsWriter {
+  readonly #writer: ByteWriter;
+
+  constructor(expectedBytes = 0) {
+    this.#writer = begin(itemsKind, expectedBytes + spareBytes);
+  }
+
+  add({ key, value }: ArchivedItem): void {
+    this.#writer.bytes(key).bytes(value);
+  }
+
+  finish(): Uint8Array {
+    return end(this.#writer);
+  }
 }
 
-export function decodeItems(name: string, object: Uint8Array): readonly ArchivedItem[] {
+export function encodeItems(items: readonly ArchivedItem[]): Uint8Array {
+  const writer = new ItemsWriter();
+  for (const item of items) writer.add(item);
+  return writer.finish();
+}
+
+/** Decodes the items as they are iterated. They are views of `object`. */
+export function* decodeItems(name: string, object: Uint8Array): Generator<ArchivedItem> {
   const reader = open(name, itemsKind, object);
-  const items: ArchivedItem[] = [];
-  while (reader.remaining > 0) items.push({ key: reader.bytes(), value: reader.bytes() });
-  return items;
+  while (reader.remaining > 0) yield { key: reader.bytes(), value: reader.bytes() };
 }
 
 export function encodeDescription(description: ArchiveDescription): Uint8Array {

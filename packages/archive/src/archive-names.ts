@@ -17,7 +17,7 @@
 import { assert } from "@azimuth/foundation/assert.ts";
 import { sharesKey, type BoundedRange } from "@azimuth/placement/boundary.ts";
 import { decodeRange } from "./archive-format.ts";
-import { ArchiveDamage, readWhole, type ObjectStore } from "./object-store.ts";
+import { ArchiveDamage, readWhole, type ObjectStore, type StoredObject } from "./object-store.ts";
 
 /** A partition's range while an object's entries were applied. Both ends are included. */
 export interface ArchivedRange {
@@ -57,8 +57,12 @@ export interface TableArchive {
 /** A complete snapshot. `wholeKey` is the key of its completion marker. */
 export interface WholeItems extends ItemsObject {
   /** The snapshot's objects, in item order; `token` is that of a piece's first item. */
-  readonly pieces: readonly { readonly key: string; readonly token: string }[];
+  readonly pieces: readonly Piece[];
   readonly wholeKey: string;
+}
+
+interface Piece extends StoredObject {
+  readonly token: string;
 }
 
 const [numberDigits, partitionDigits, pieceDigits] = [16, 10, 6];
@@ -90,6 +94,17 @@ export function itemsKey(table: string, object: ItemsObject, piece: number, toke
 
 export function wholeItemsKey(table: string, object: ItemsObject, pieces: number): string {
   return `${itemsFolder(table, object)}/whole-${pieces}`;
+}
+
+/** Lists the pieces of a snapshot up to the first that is missing, whether or not it is complete. */
+export async function listPieces(store: ObjectStore, table: string, object: ItemsObject): Promise<StoredObject[]> {
+  const folder = itemsFolder(table, object);
+  const pieces: StoredObject[] = [];
+  for await (const found of store.list(`${folder}/`)) {
+    const isNext = found.key.startsWith(`${folder}/${digits(pieces.length, pieceDigits)}-`);
+    if (isNext && itemsPattern.test(found.key)) pieces.push(found);
+  }
+  return pieces;
 }
 
 function itemsFolder(table: string, object: ItemsObject): string {
@@ -152,7 +167,7 @@ export function readNames(
   const unbounded: string[] = [];
   const boundsOf = (key: string, [firstToken, lastToken]: readonly (string | undefined)[]): BoundedRange | undefined =>
     firstToken === undefined || lastToken === undefined ? rangeById?.get(rangeIdOf(key)) : { firstToken, lastToken };
-  const folders = new Map<string, WholeItems & { pieces: { key: string; token: string }[]; expected: number }>();
+  const folders = new Map<string, WholeItems & { pieces: Piece[]; expected: number }>();
   for (const { key, bytes } of objects) {
     const changed = changesPattern.exec(key);
     if (changed !== null) {
@@ -191,7 +206,7 @@ export function readNames(
       expected: -1,
     };
     const { pieces } = folder;
-    if (whole === undefined) pieces.push({ key, token: token! });
+    if (whole === undefined) pieces.push({ key, bytes, token: token! });
     folders.set(name!, whole === undefined ? folder : { ...folder, pieces, wholeKey: key, expected: Number(whole) });
   }
   const all = [...folders.values()];

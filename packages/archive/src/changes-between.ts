@@ -79,5 +79,5 @@ export async function changesBetween(
 async function readChanges(store: ObjectStore, name: string): Promise<readonly ArchivedChange[]> {
   const object = await readWhole(store, name);
   if (object === undefined) throw new StoreProblem("Unavailable", `the archive lacks ${name}`);
-  return decodeChanges(name, object);
+  return [...decodeChanges(name, object)];
 }

@@ -16,10 +16,17 @@ import { planTableAt, type RangeAt } from "./plan-table-at.ts";
 const itemsPerPage = 1000;
 const bytesPerPage = 1 << 20;
 const tokenBytes = 8;
+/** The copies of an object while it is read, and the most that changes take in a pass per stored byte. */
+const copiesPerObject = 2;
+const passBytesPerStoredByte = 12;
+/** The most memory that a reader is expected to need: a full pass, and a piece of very small items. */
+export const readerBytesMax = passBytesMax + (32 << 20);
 
 export interface TableAt {
   /** The ranges, in token order. Together they cover all tokens. */
   readonly ranges: readonly TokenRange[];
+  /** The estimated memory that `items` needs, which is at most `readerBytesMax`. */
+  readonly readerBytes: number;
   /**
    * Yields pages of the items in [first, last] whose keys are greater than `after`, in the order of the keys. Keys omit
    * the table's prefix and begin with the token (8 bytes).
@@ -42,6 +49,7 @@ export async function openTableAt(
   rejectUndated(ranges, { time, undatedAfter });
   return {
     ranges: ranges.map(({ firstToken, lastToken }) => ({ first: firstToken, last: lastToken })),
+    readerBytes: ranges.reduce((most, range) => Math.max(most, readerBytesOf(range)), 0),
     async *items({ first, last }, after) {
       for (const range of ranges) {
         const from = max(first, range.firstToken);
@@ -50,6 +58,13 @@ export async function openTableAt(
       }
     },
   };
+}
+
+function readerBytesOf({ items, changes }: RangeAt): number {
+  const largest = [...items.pieces, ...changes].reduce((most, { bytes }) => Math.max(most, bytes), 0);
+  const changeBytes = changes.reduce((sum, { bytes }) => sum + bytes, 0);
+  const passBytes = Math.min(passBytesPerStoredByte * changeBytes, passBytesMax);
+  return Math.min(bytesPerPage + copiesPerObject * largest + passBytes, readerBytesMax);
 }
 
 /** Throws if a wrong clock may have given a later timestamp to a change from before the point in time. */

@@ -1,6 +1,7 @@
 // The dependencies of a partition replica: clock, engine, replication, the node's copy of the cluster map, and clients
 // for other partitions.
 import type { ObjectStore, StoreProblem } from "@azimuth/archive/object-store.ts";
+import type { BackgroundScheduler } from "@azimuth/foundation/background/scheduler.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
@@ -28,6 +29,8 @@ export interface PartitionDeps {
   readonly past?: Pick<PastStates, "open">;
   /** The node's scheduler of range reads. If absent, the partition has its own. */
   readonly readScheduler?: ReadScheduler;
+  /** The node's scheduler of background work. */
+  readonly background: BackgroundScheduler;
   /** The node's memory and settings for vector indexes. If absent, each search reads vectors from the engine. */
   readonly vectors?: VectorDeps;
   /** Returns the table with this id, or the table of the index with this id, from this node's cluster map. */

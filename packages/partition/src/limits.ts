@@ -60,12 +60,23 @@ export const queuedChangesForSplitMax = 4_000;
 /** Items, and bytes of them, that a sweep (index backfill or TTL) has in flight at a time. */
 export const sweepItemsMax = 256;
 export const sweepChunkBytes = 2 << 20;
+/** The memory of a step of a sweep: a chunk and its copy. */
+export const sweepMemoryBytes = 2 * sweepChunkBytes;
+/** How long the write of an import waits for a slot, which with its wait for indexes is within a request's timeout. */
+export const importWaitMsMax = 1000;
 
 /** Recorded changes are archived (copied to the object store for backups) when they reach this size or this age. */
 export const recordedBytesMax = 4 << 20;
 export const recordedForMs = 60_000;
 /** The target size of one archive object. */
 export const archivedPieceBytes = 8 << 20;
+/** The memory that is reserved to encode and upload one. */
+export const pieceMemoryBytes = 2 * archivedPieceBytes;
+/**
+ * A restore gives its memory to a waiting one after this time, or after this multiple of the time that it took to reach
+ * its first item, because it must then repeat that work.
+ */
+export const restoreTurn = { msMin: 10_000, startFactor: 4 };
 /** All items are archived again when the changes since the last copy exceed both its size and this minimum. */
 export const changesBetweenItemsMin = 64 << 20;
 /** All items are also archived again after this time if any changed, so that old objects can be deleted. */

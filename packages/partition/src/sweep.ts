@@ -2,18 +2,27 @@
 // expired items. It reads a chunk, waits until its tasks are done, and continues after it, so that it holds no snapshot
 // open and has at most a few hundred tasks in flight. A task reads its item again, and many tasks share a log entry.
 // The sweep pauses while the queue of changes for global indexes is long, so that clients' writes are not throttled.
+// Each chunk is one step of a background job, and no pause holds a slot or memory.
+import type { JobKind } from "@azimuth/foundation/background/job-kinds.ts";
 import type { Outcome } from "@azimuth/operations/operation.ts";
 import { bulkBatches } from "@azimuth/operations/transfers/bulk-batches.ts";
 import type { KeyValue } from "@azimuth/storage/engine.ts";
 import { partitionRange } from "@azimuth/storage/keys/item-key.ts";
 import type { PartitionDeps } from "./deps.ts";
-import { queuedChangesForSweepMax, queueRetryPauseMs, sweepChunkBytes, sweepItemsMax } from "./limits.ts";
+import {
+  queuedChangesForSweepMax,
+  queueRetryPauseMs,
+  sweepChunkBytes,
+  sweepItemsMax,
+  sweepMemoryBytes,
+} from "./limits.ts";
 import type { ReplicaState } from "./replica-state.ts";
 import { mergeTasks, partsOf } from "./writes/bulk-writes.ts";
 import type { WritePath } from "./writes/write-path.ts";
 import type { WriteTask } from "./writes/write-task.ts";
 
 export interface Sweep {
+  readonly kind: JobKind;
   /** The keys to scan instead of the items. */
   readonly range?: { readonly start: Uint8Array; readonly end: Uint8Array };
   /** Whether the tasks change items. They then share no entry while the table's changes are recorded. */
@@ -28,20 +37,45 @@ export interface Sweep {
   done(complete: boolean): void;
 }
 
+/** A task, and the size of its item. */
+interface Found {
+  readonly task: WriteTask;
+  readonly bytes: number;
+}
+
 export function sweepItems(deps: PartitionDeps, state: ReplicaState, writes: WritePath, sweep: Sweep): void {
-  const { tableId, firstToken, lastToken, epoch } = state.descriptor;
+  const { partition, tableId, firstToken, lastToken, epoch } = state.descriptor;
   const term = state.readyTerm;
   const range = sweep.range ?? partitionRange(tableId, firstToken, lastToken);
   const isOver = (): boolean => state.readyTerm !== term || state.descriptor.epoch !== epoch;
+  const job = deps.background.start({ kind: sweep.kind, group: partition, isOver });
   // Without this estimate, each new iterator would read many more large items than its chunk takes.
   let pairBytes = 0;
 
+  const end = (complete: boolean): void => {
+    job.end();
+    sweep.done(complete);
+  };
+
+  const step = (work: (finish: () => void) => void): void =>
+    job.reserve(sweepMemoryBytes, () =>
+      job.step((finish) => {
+        if (job.isOver) return end(false);
+        work(() => {
+          finish();
+          job.shrink(0);
+        });
+      }),
+    );
+
   const next = (start: Uint8Array): void => {
-    if (isOver()) return sweep.done(false);
-    if (state.statistics.queued >= queuedChangesForSweepMax) {
-      deps.clock.after(queueRetryPauseMs, () => next(start));
-      return;
-    }
+    if (job.isOver) return end(false);
+    job.waitsFor = state.statistics.queued >= queuedChangesForSweepMax ? "index" : undefined;
+    if (job.waitsFor === undefined) step((finish) => read(start, finish));
+    else deps.clock.after(queueRetryPauseMs, () => next(start));
+  };
+
+  const read = (start: Uint8Array, finish: () => void): void => {
     const iterator = deps.engine.iterate({ start, end: range.end, pairBytes });
     iterator.next(sweepChunkBytes, (pairs) => {
       const chunk = pairs
@@ -49,19 +83,21 @@ export function sweepItems(deps: PartitionDeps, state: ReplicaState, writes: Wri
         .map(({ key, value }) => ({ key: Uint8Array.from(key), value: Uint8Array.from(value) }));
       iterator.close();
       // After a range change, the items read may belong to another partition.
-      if (isOver()) return sweep.done(false);
-      if (chunk.length === 0) return sweep.done(true);
+      if (job.isOver) return end(false);
+      if (chunk.length === 0) return end(true);
       pairBytes = chunk.reduce((sum, { key, value }) => sum + key.length + value.length, 0) / chunk.length;
       sweep.read?.(chunk);
-      run(chunk);
+      run(findTasks(chunk), Buffer.concat([(chunk.at(-1) as KeyValue).key, Buffer.of(0)]), finish);
     });
   };
 
-  const tasksOf = (chunk: readonly KeyValue[]): readonly WriteTask[] => {
-    const found = chunk.flatMap(({ key, value }) => {
+  const findTasks = (chunk: readonly KeyValue[]): readonly Found[] =>
+    chunk.flatMap(({ key, value }) => {
       const task = sweep.taskOf(key, value);
       return task === undefined ? [] : [{ task, bytes: value.length }];
     });
+
+  const merged = (found: readonly Found[]): readonly WriteTask[] => {
     const changesSeveralItems = sweep.changesItems === true;
     if (changesSeveralItems && writes.recordsChanges) return found.map(({ task }) => task);
     return Array.from(
@@ -70,16 +106,15 @@ export function sweepItems(deps: PartitionDeps, state: ReplicaState, writes: Wri
     );
   };
 
-  const run = (chunk: readonly KeyValue[]): void => {
-    const tasks = tasksOf(chunk);
-    const last = (chunk.at(-1) as KeyValue).key;
-    const nextStart = Buffer.concat([last, Buffer.of(0)]);
+  const run = (found: readonly Found[], nextStart: Uint8Array, finish: () => void): void => {
+    const tasks = merged(found);
     let waiting = tasks.length;
     let failed = false;
     const settle = (): void => {
       if (waiting > 0) return;
+      finish();
       if (!failed) return next(nextStart);
-      deps.clock.after(queueRetryPauseMs, () => (isOver() ? sweep.done(false) : run(chunk)));
+      deps.clock.after(queueRetryPauseMs, () => step((finishRetry) => run(found, nextStart, finishRetry)));
     };
     if (waiting === 0) deps.clock.defer(settle);
     for (const task of tasks) {

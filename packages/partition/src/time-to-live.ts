@@ -95,6 +95,7 @@ export class TimeToLive {
     let previous = { key: range.start, earliest: Infinity };
     let due = new Set<Uint8Array>();
     sweepItems(this.#deps, this.#state, this.#writes, {
+      kind: "expiry",
       range,
       changesItems: true,
       read: (chunk) => {

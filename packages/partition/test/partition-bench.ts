@@ -2,6 +2,7 @@
 // leadership the test decides. Time is frozen unless the test sets it; `settle` runs everything that was deferred.
 import { silentLogger } from "@azimuth/foundation/logger.ts";
 import { assert } from "@azimuth/foundation/assert.ts";
+import { BackgroundScheduler } from "@azimuth/foundation/background/scheduler.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { PointReadCommand, WriteCommand } from "@azimuth/operations/operation.ts";
@@ -186,6 +187,7 @@ export class PartitionBench {
     this.deps = {
       clock,
       log: silentLogger,
+      background: new BackgroundScheduler(clock),
       engine: this.engine,
       host,
       findTable,

@@ -27,6 +27,7 @@ test("a sweep ends once, when all tasks are done, retries what failed, and leave
   const state = { descriptor, readyTerm: 2, statistics: { queued: 0 } };
   const ends: boolean[] = [];
   sweepItems(bench.deps, state as unknown as ReplicaState, writes as unknown as WritePath, {
+    kind: "expiry",
     changesItems: true,
     taskOf: (key) => ownTask(descriptor, [key], () => assert.fail("nothing is decided here")),
     done: (complete) => void ends.push(complete),
@@ -68,7 +69,11 @@ test("a sweep tells the engine the size of the items that it has seen, so that n
     readyTerm: 2,
     statistics: { queued: 0 },
   };
-  sweepItems(bench.deps, state as unknown as ReplicaState, {} as WritePath, { taskOf: () => undefined, done() {} });
+  sweepItems(bench.deps, state as unknown as ReplicaState, {} as WritePath, {
+    kind: "backfill",
+    taskOf: () => undefined,
+    done() {},
+  });
   bench.settle();
   assert.deepEqual(
     iterate.mock.calls.map(({ arguments: [options] }) => Math.round(options.pairBytes! / 1000)),

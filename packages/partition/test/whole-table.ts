@@ -3,6 +3,7 @@
 // time.
 import { silentLogger } from "@azimuth/foundation/logger.ts";
 import { assert } from "@azimuth/foundation/assert.ts";
+import { BackgroundScheduler } from "@azimuth/foundation/background/scheduler.ts";
 import { bytesName, concatBytes } from "@azimuth/foundation/bytes.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { parseItem, type JsonObject } from "@azimuth/model/attribute-json.ts";
@@ -68,6 +69,7 @@ export class WholeTable {
     this.#deps = {
       clock,
       log: silentLogger,
+      background: new BackgroundScheduler(clock),
       engine,
       host,
       mapRevision: () => 1,

@@ -70,8 +70,8 @@ export const mutationsOfScrubs: readonly Mutation[] = [
   {
     name: "scrub without a rate limit",
     file: `${scrub}/state-digest.ts`,
-    from: "      if (pauseMs >= pauseMsMin) pause",
-    to: "      if (pauseMs >= Infinity) pause",
+    from: "      job.charge(this.#account(",
+    to: "      job.charge(0 * this.#account(",
     ...judged,
     outOfSight: "it changes no result",
   },

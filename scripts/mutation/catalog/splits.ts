@@ -133,8 +133,8 @@ export const mutationsOfSplits: readonly Mutation[] = [
   {
     name: "sweep the range that a split has given to the child",
     file: `${partition}/sweep.ts`,
-    from: "      if (isOver()) return sweep.done(false);",
-    to: "      if (isOver() && chunk.length === 0) return sweep.done(false);",
+    from: "      if (job.isOver) return end(false);\n      if (chunk",
+    to: "      if (job.isOver && chunk.length === 0) return end(false);\n      if (chunk",
   },
   {
     name: "serve a read that a split has overtaken",

@@ -1,6 +1,7 @@
 // Tests the rate of a background scrub whose snapshot delays a compaction, on virtual time.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { BackgroundScheduler } from "@azimuth/foundation/background/scheduler.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { EngineIterator } from "@azimuth/storage/engine.ts";
 import { IdleReplicas } from "../src/scrub/idle-replicas.ts";
@@ -15,13 +16,13 @@ function secondsOf(delaysCompaction: boolean, { isPeriodic = true } = {}): reado
     now += delayMs;
     timers.push(callback);
   };
-  const clock = { now: () => now, after } as unknown as Clock;
+  const clock = { now: () => now, after, defer: (callback: () => void) => after(0, callback) } as unknown as Clock;
   const pairs = Array.from({ length: 190 }, () => ({ key: Buffer.alloc(4), value: Buffer.alloc(740) }));
   const iterator: EngineIterator = { next: (_bytesMax, done) => done(pairs.splice(0, 1)), close() {} };
   const snapshot = { get() {}, iterate: () => iterator, delaysCompaction: () => delaysCompaction, close() {} };
   const seconds: number[] = [];
   const note = (): void => void seconds.push(now / 1000);
-  const reader = new DigestReader(clock, 1000);
+  const reader = new DigestReader({ clock, background: new BackgroundScheduler(clock) }, "scrub", 1000);
   const schedule = new ScrubSchedule({
     clock,
     reader,
@@ -31,7 +32,7 @@ function secondsOf(delaysCompaction: boolean, { isPeriodic = true } = {}): reado
     host: { groups: () => [1], status: () => ({ group: 1, role: "leader", initialised: true }) },
   } as never);
   schedule.advance(1, { isPeriodic });
-  reader.digest({ reader: snapshot, ranges: [{ start: Buffer.of(0), end: Buffer.of(1) }] }, note);
+  reader.digest(1, { reader: snapshot, ranges: [{ start: Buffer.of(0), end: Buffer.of(1) }] }, note);
   for (const callback of timers) callback();
   for (; seconds.length < 2 && now < 1_000_000; now += 1000) schedule.tick();
   return seconds;

@@ -13,22 +13,13 @@
 //
 // The archived content is determined by the log. So a new leader that repeats the last step changes nothing, and a
 // deposed leader that is still running does no harm.
-import {
-  ChangesWriter,
-  encodeItems,
-  encodeMarker,
-  type ArchivedChange,
-  type ArchivedItem,
-} from "@azimuth/archive/archive-format.ts";
-import {
-  changesKey,
-  itemsKey,
-  wholeItemsKey,
-  type ArchivedRange,
-  type ItemsObject,
-} from "@azimuth/archive/archive-names.ts";
+import { ChangesWriter, type ArchivedChange } from "@azimuth/archive/archive-format.ts";
+import { changesKey, type ArchivedRange, type ItemsObject } from "@azimuth/archive/archive-names.ts";
 import type { ArchiveReported } from "@azimuth/cluster/control/node-report.ts";
 import { assert } from "@azimuth/foundation/assert.ts";
+import { inStep, reserved, waitingFor } from "@azimuth/foundation/background/async-job.ts";
+import type { JobKind } from "@azimuth/foundation/background/job-kinds.ts";
+import type { Job } from "@azimuth/foundation/background/scheduler.ts";
 import { buggify } from "@azimuth/foundation/buggify.ts";
 import { Backoff } from "@azimuth/foundation/errors/backoff.ts";
 import { probe } from "@azimuth/foundation/probe.ts";
@@ -36,7 +27,6 @@ import { endOfTime } from "@azimuth/model/backup.ts";
 import type { TableArchiving } from "@azimuth/model/table.ts";
 import { archiveRecordKey, indexOfArchiveRecord } from "@azimuth/storage/keys/archive-key.ts";
 import { tablePrefixBytes } from "@azimuth/storage/keys/item-key.ts";
-import { readToken } from "@azimuth/storage/keys/token-bytes.ts";
 import { walkRange } from "@azimuth/storage/walk-range.ts";
 import type { ArchiveDeps, PartitionDeps } from "../deps.ts";
 import { decodeEntry } from "../entry-codec.ts";
@@ -44,6 +34,7 @@ import {
   archivedPieceBytes,
   changesBetweenItemsMin,
   itemsLastMs,
+  pieceMemoryBytes,
   rangeChunkBytes,
   recordedBytesMax,
   recordedForMs,
@@ -57,7 +48,7 @@ import { nothingToDo, ownTask } from "../writes/write-task.ts";
 import { pauseAfterFailure } from "./archive-failure.ts";
 import { hasRestorePoint } from "./archive-state.ts";
 import type { ArchiveWork } from "./archive-work.ts";
-import { snapshotItems } from "./snapshot-items.ts";
+import { uploadItems } from "./items-upload.ts";
 import { notePassed, timestampNow } from "./timestamp-now.ts";
 
 export class Archiver {
@@ -129,8 +120,24 @@ export class Archiver {
     else if (this.#isFirstSnapshotUndated()) this.#run("table", () => this.#dateFirstSnapshot());
     else if (this.#isMarkDue(archiving)) this.#run("table", () => this.#mark(archiving));
     if (!archive.isOpen || clock.now() < this.#backoffUntil) return;
-    if (this.#areChangesDue(archiving)) this.#run("changes", () => this.#archiveChanges(deps, uuid));
-    if (this.#areItemsDue()) this.#run("items", () => this.#archiveItems(deps, uuid));
+    if (this.#areChangesDue(archiving)) {
+      this.#run("changes", () => this.#asJob("change-archiving", (job) => this.#archiveChanges(deps, uuid, job)));
+    }
+    if (this.#areItemsDue()) {
+      this.#run("items", () => this.#asJob("backup", (job) => this.#archiveItems(deps, uuid, job)));
+    }
+  }
+
+  /** Runs work as a job that lasts for this term and archiving period. */
+  async #asJob(kind: JobKind, work: (job: Job) => Promise<void>): Promise<void> {
+    const { archive, descriptor, readyTerm } = this.#state;
+    const isOver = (): boolean => this.#isOver(readyTerm) || this.#state.archive.number !== archive.number;
+    const job = this.#deps.background.start({ kind, group: descriptor.partition, isOver });
+    try {
+      await work(job);
+    } finally {
+      job.end();
+    }
   }
 
   #run(what: "table" | "changes" | "items", work: () => Promise<unknown>): void {
@@ -219,8 +226,8 @@ export class Archiver {
     return this.#deps.clock.now() - this.#archivedAt >= recordedForMs;
   }
 
-  async #archiveChanges(deps: ArchiveDeps, table: string): Promise<void> {
-    const { archive, descriptor, readyTerm, recordedBytes } = this.#state;
+  async #archiveChanges(deps: ArchiveDeps, table: string, job: Job): Promise<void> {
+    const { archive, descriptor, recordedBytes } = this.#state;
     // Changes recorded before a split are archived first, under their original range.
     const [former] = archive.former;
     const range = { ...descriptor, ...(former && { epoch: former.epoch, lastToken: former.lastToken }) };
@@ -230,19 +237,23 @@ export class Archiver {
     let after = archive.through;
     let bytes = 0;
     for (let isLast = false; !isLast;) {
-      const chunk = await this.#recordedIn(range, after, through);
+      await reserved(job, pieceMemoryBytes);
+      const chunk = await inStep(job, () => this.#recordedIn(range, after, through));
+      // Closing the period deletes the records.
+      if (chunk === undefined || job.isOver || !this.#state.archive.isOpen) return;
       isLast = chunk.isLast;
-      if (this.#isOver(readyTerm)) return;
       const span = { ...rangeOf(range), after, through: chunk.through, settled: isLast ? settled : archive.settled };
       after = chunk.through;
       if (chunk.changes.count === 0 && settled === archive.settled && former === undefined) continue;
       const object = chunk.changes.finish();
-      await deps.store.put(changesKey(table, span), object);
+      job.shrink(2 * object.length);
+      await waitingFor(job, "archive", deps.store.put(changesKey(table, span), object));
       deps.archived(object.length);
       if (chunk.changes.count > 0) bytes += object.length;
     }
+    job.shrink(0);
     this.#archivedAt = this.#deps.clock.now();
-    if (this.#isOver(readyTerm) || buggify("what was archived is archived again")) return;
+    if (job.isOver || buggify("what was archived is archived again")) return;
     const isNothing = bytes === 0 && settled === archive.settled && former === undefined;
     const isDone = isNothing || (await this.#propose(() => ({ kind: "archived", through, settled, bytes })));
     if (isDone) this.#state.recordedBytes -= Math.min(recordedBytes, this.#state.recordedBytes);
@@ -300,53 +311,35 @@ export class Archiver {
     return buggify("items are archived anew") || this.#now() - items.time >= itemsLastMs;
   }
 
-  async #archiveItems(deps: ArchiveDeps, table: string): Promise<void> {
-    const {
-      readyTerm,
-      archive: { number, firstSnapshot },
-    } = this.#state;
+  async #archiveItems(deps: ArchiveDeps, table: string, job: Job): Promise<void> {
+    const { firstSnapshot } = this.#state.archive;
     if (firstSnapshot === undefined && !(await this.#haveEarlierWritesEnded())) return;
-    const isOver = (): boolean => this.#isOver(readyTerm) || this.#state.archive.number !== number;
+    await reserved(job, pieceMemoryBytes);
+    if (job.isOver) return;
     // This runs synchronously, because the next entry may be applied right after and would be missing from the
     // snapshot.
-    const { descriptor, time, index, snapshot, isFirst } = await this.#visible(() => ({
+    const { descriptor, time, index, snapshot, isFirst, isRecorded } = await this.#visible(() => ({
       descriptor: this.#state.descriptor,
       time: this.#state.changeClock.now,
       index: this.#applied(),
       snapshot: this.#deps.engine.snapshot(),
       isFirst: this.#state.archive.firstSnapshot !== undefined,
+      isRecorded: this.#state.archive.isOpen && this.#state.streams.isRetired !== true,
     }));
     const asOfOpening = firstSnapshot && { ...firstSnapshot, writer: descriptor };
     const object: ItemsObject = { ...rangeOf(descriptor), index, time, ...asOfOpening };
-    let [chunkCount, bytes] = [0, 0];
-    const add = async (items: readonly ArchivedItem[]): Promise<void> => {
-      const [first] = items;
-      if (first === undefined) return;
-      const content = encodeItems(items);
-      await deps.store.put(itemsKey(table, object, chunkCount++, readToken(first.key, 0)), content);
-      deps.archived(content.length);
-      bytes += content.length;
-    };
+    let bytes: number | undefined;
     try {
       // The period may have been closed meanwhile, which deletes the before images.
-      if (isOver() || isFirst !== (firstSnapshot !== undefined)) return;
-      let items: ArchivedItem[] = [];
-      let bufferedBytes = 0;
-      // The pieces depend only on the items, because several leaders may upload a first snapshot under one name.
-      for await (const { key, value } of snapshotItems(snapshot, descriptor)) {
-        if (isOver()) return;
-        items.push({ key: key.subarray(tablePrefixBytes), value });
-        bufferedBytes += value.length;
-        if (bufferedBytes < archivedPieceBytes) continue;
-        await add(items);
-        [items, bufferedBytes] = [[], 0];
-      }
-      await add(items);
+      if (job.isOver || isFirst !== (firstSnapshot !== undefined)) return;
+      // A deleted table keeps its items only for a first snapshot, and changes in a closed period have no timestamps.
+      if (!isFirst && !isRecorded) return;
+      const expectedBytes = this.#state.statistics.bytes;
+      bytes = await uploadItems({ deps, job, table, object, descriptor, snapshot, isFirst, expectedBytes });
     } finally {
       snapshot.close();
     }
-    await deps.store.put(wholeItemsKey(table, object, chunkCount), encodeMarker(object));
-    if (!isOver()) await this.#propose(() => ({ kind: "items", time: object.time, bytes }));
+    if (bytes !== undefined && !job.isOver) await this.#propose(() => ({ kind: "items", time: object.time, bytes }));
   }
 
   #now(): number {

@@ -1,16 +1,19 @@
 // Loads the items of a restored table from the source table's archive (its items and changes in an object store), on
 // the leader of each partition. Items go through the write path, so replicas and indexes receive them like any change.
 // Progress is logged with every page, and the next leader resumes from there: loading an item twice is idempotent.
-import { openTableAt } from "@azimuth/archive/table-at.ts";
+// A restore resumes in the same way after it has given its memory to another one that waits.
+import { openTableAt, readerBytesMax } from "@azimuth/archive/table-at.ts";
 import type { ArchivedItem } from "@azimuth/archive/archive-format.ts";
 import { ArchiveDamage } from "@azimuth/archive/object-store.ts";
+import { inStep, reserved, waitingFor } from "@azimuth/foundation/background/async-job.ts";
+import type { Job } from "@azimuth/foundation/background/scheduler.ts";
 import { Backoff } from "@azimuth/foundation/errors/backoff.ts";
 import { restoreStalledMsMax } from "@azimuth/model/backup.ts";
 import type { TableDefinition, TableRestore } from "@azimuth/model/table.ts";
 import { bulkBatches } from "@azimuth/operations/transfers/bulk-batches.ts";
 import type { ArchiveDeps, PartitionDeps } from "../deps.ts";
 import type { IndexQueue } from "../indexes/index-queue.ts";
-import { damagedRestoreAttemptsMax, queuedChangesForSweepMax, queueRetryPauseMs } from "../limits.ts";
+import { damagedRestoreAttemptsMax, queuedChangesForSweepMax, queueRetryPauseMs, restoreTurn } from "../limits.ts";
 import type { ReplicaState } from "../replica-state.ts";
 import { bulkPut, mergeTasks } from "../writes/bulk-writes.ts";
 import type { WritePath } from "../writes/write-path.ts";
@@ -45,7 +48,7 @@ export class Restorer {
   poll(): void {
     const {
       archive,
-      descriptor: { tableId },
+      descriptor: { partition, tableId, epoch },
       readyTerm,
     } = this.#state;
     const { archive: deps, clock } = this.#deps;
@@ -54,12 +57,18 @@ export class Restorer {
     if (deps === undefined || readyTerm === 0 || this.#isBusy || archive.restored === "all") return;
     if (restore?.isReady !== true || restore.isDone || clock.now() < this.#backoffUntil) return;
     this.#isBusy = true;
-    this.#load(deps, restore)
+    const isOver = (): boolean =>
+      this.#state.readyTerm !== readyTerm ||
+      this.#state.descriptor.epoch !== epoch ||
+      this.#deps.findTable(tableId) === undefined;
+    const job = this.#deps.background.start({ kind: "restore", group: partition, isOver });
+    this.#restore(deps, restore, job)
       .catch((problem: unknown) => {
         this.#backoffUntil = clock.now() + pauseAfterFailure(this.#deps, problem, this.#backoff);
         this.#noteFailure(problem, readyTerm);
       })
       .finally(() => {
+        job.end();
         this.#isBusy = false;
       });
   }
@@ -73,32 +82,51 @@ export class Restorer {
     this.#deps.changed();
   }
 
-  async #load({ store }: ArchiveDeps, { source, time, undatedAfter }: TableRestore): Promise<void> {
-    const {
-      archive: { restored },
-      descriptor,
-      readyTerm,
-    } = this.#state;
-    const isOver = (): boolean =>
-      this.#state.readyTerm !== readyTerm || this.#state.descriptor.epoch !== descriptor.epoch;
-    const after = restored instanceof Uint8Array ? restored : undefined;
-    const table = await openTableAt(store, source, time, { undatedAfter });
+  async #restore(deps: ArchiveDeps, restore: TableRestore, job: Job): Promise<void> {
+    const { descriptor } = this.#state;
+    while (!job.isOver && !(await this.#loadInTurn(deps, restore, job)));
+    job.shrink(0);
+    const applied = this.#deps.host.status(descriptor.partition)?.applied ?? 0;
+    while (!job.isOver && !this.#indexQueue.isThrough(applied)) await waitingFor(job, "index", this.#pause());
+    if (job.isOver) return;
+    const done = { ...nothingToDo({}), archiveWork: { kind: "restored", upTo: "all" } } as const;
+    // A leadership transfer rejects the entry at once. Without the pause, the load would restart in a tight loop.
+    while (!job.isOver && !(await this.#submit(ownTask(descriptor, [], () => done)))) await this.#pause();
+    this.#deps.changed();
+  }
+
+  /** Waits for memory, and loads items until the turn ends. Returns whether all are loaded. */
+  async #loadInTurn({ store }: ArchiveDeps, { source, time, undatedAfter }: TableRestore, job: Job): Promise<boolean> {
+    const { clock } = this.#deps;
+    await reserved(job, readerBytesMax);
+    if (job.isOver) return false;
+    const startedAt = clock.now();
+    const { archive, descriptor } = this.#state;
+    const after = archive.restored instanceof Uint8Array ? archive.restored : undefined;
+    const table = await waitingFor(job, "archive", openTableAt(store, source, time, { undatedAfter }));
+    job.shrink(table.readerBytes);
     const target = this.#deps.findTable(descriptor.tableId);
-    for await (const page of table.items({ first: descriptor.firstToken, last: descriptor.lastToken }, after)) {
-      for (const items of bulkBatches(page, ({ value }) => value.length, target)) {
-        while (!isOver() && this.#state.statistics.queued >= queuedChangesForSweepMax) await this.#pause();
-        while (!isOver() && !(await this.#submit(this.#put(items)))) await this.#pause();
-        if (isOver()) return;
+    const pages = table.items({ first: descriptor.firstToken, last: descriptor.lastToken }, after);
+    let turnEndsAt: number | undefined;
+    for (;;) {
+      const page = await waitingFor(job, "archive", pages.next());
+      if (page.done === true) return true;
+      turnEndsAt ??= clock.now() + Math.max(restoreTurn.msMin, restoreTurn.startFactor * (clock.now() - startedAt));
+      for (const items of bulkBatches(page.value, ({ value }) => value.length, target)) {
+        do {
+          if (job.isOver || (job.delaysOthers && clock.now() >= turnEndsAt)) return false;
+        } while (!(await this.#tryToLoad(items, job)));
         this.#stall = undefined;
       }
     }
-    const applied = this.#deps.host.status(descriptor.partition)?.applied ?? 0;
-    while (!isOver() && !this.#indexQueue.isThrough(applied)) await this.#pause();
-    if (isOver()) return;
-    const done = { ...nothingToDo({}), archiveWork: { kind: "restored", upTo: "all" } } as const;
-    // A leadership transfer rejects the entry at once. Without the pause, the load would restart in a tight loop.
-    while (!isOver() && !(await this.#submit(ownTask(descriptor, [], () => done)))) await this.#pause();
-    this.#deps.changed();
+  }
+
+  /** Returns false, after a pause, if the items are not loaded. */
+  async #tryToLoad(items: readonly ArchivedItem[], job: Job): Promise<boolean> {
+    if (this.#state.statistics.queued >= queuedChangesForSweepMax) await waitingFor(job, "index", this.#pause());
+    else if ((await inStep(job, () => this.#submit(this.#put(items)))) === true) return true;
+    else await this.#pause();
+    return false;
   }
 
   /** Returns a task that puts several items with one log entry. */

@@ -70,6 +70,7 @@ export class GlobalManager {
     const { tableId, firstToken, lastToken } = this.#state.descriptor;
     this.#isSweeping = true;
     sweepItems(this.#deps, this.#state, this.#writes, {
+      kind: "tombstone-purge",
       range: tombstoneRange(tableId, firstToken, lastToken),
       taskOf: (mark) => this.#removal(mark),
       done: (complete) => {

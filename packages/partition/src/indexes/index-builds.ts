@@ -66,6 +66,7 @@ export class IndexBuilds {
 
   #backfill(indexId: number, lostLeadership: () => boolean, stop: () => void): void {
     sweepItems(this.#deps, this.#state, this.#writes, {
+      kind: "backfill",
       taskOf: (key, value) => this.#taskOf(indexId, key, value),
       done: (complete) => {
         if (!complete) return stop();

@@ -70,7 +70,7 @@ export class ScrubParticipant {
     host.capture(scrub, (state) => {
       if (this.#sessionByGroup.get(group) !== session) return state?.reader.close();
       if (state === undefined) return this.#giveUp(session);
-      session.abandon = (isUrgent ? readers.urgent : readers.background).digest(state, (digest) => {
+      session.abandon = (isUrgent ? readers.urgent : readers.background).digest(group, state, (digest) => {
         session.result = { replica, ...digest, copiedFrom: sources?.of(group) ?? 0 };
         this.#report(coordinator, scrub, replica);
       });

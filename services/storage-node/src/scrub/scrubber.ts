@@ -8,6 +8,7 @@
 // A closed replica is reported to the control plane like one with a damaged log, and is replaced in the same way.
 // Without `scrubSeconds`, as in most simulations, nothing here runs until a scrub is requested.
 import { AwakeTime } from "@azimuth/foundation/awake-clock.ts";
+import type { BackgroundScheduler } from "@azimuth/foundation/background/scheduler.ts";
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { controlGroup } from "@azimuth/cluster/map/cluster-map.ts";
@@ -40,6 +41,7 @@ export interface ScrubberDeps {
   readonly log: Logger;
   readonly files: Files;
   readonly host: NodeReplicationHost;
+  readonly background: BackgroundScheduler;
   readonly follower: MapFollower;
   readonly send: SendScrubMessage;
   /** Returns the size of a partition's items on this node; 0 for the control plane. */
@@ -71,8 +73,8 @@ export class Scrubber {
     this.#deps = deps;
     this.#config = config;
     const readers = (this.#readers = {
-      background: new DigestReader(clock, scrubMbPerSecond * megabyte),
-      urgent: new DigestReader(clock, Math.max(scrubMbPerSecond, urgentMbPerSecond) * megabyte),
+      background: new DigestReader(deps, "scrub", scrubMbPerSecond * megabyte),
+      urgent: new DigestReader(deps, "requested-scrub", Math.max(scrubMbPerSecond, urgentMbPerSecond) * megabyte),
     });
     const sources = scrubSeconds === undefined ? undefined : new CopySources(files);
     const awake = (this.#awake = new AwakeTime(clock, 1.5 * tickMs));

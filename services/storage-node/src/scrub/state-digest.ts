@@ -1,4 +1,4 @@
-// Computes the digests of captured states, at a bounded rate for the whole node. A digest is the sum of the SHA-256 of
+// Computes the digests of captured states, as background jobs with a rate limit. A digest is the sum of the SHA-256 of
 // each key with its value, in plain text. A sum does not depend on the order of the pairs, which differs between
 // encrypted nodes for idempotency records. Reading for a digest also verifies RocksDB's own checksums.
 //
@@ -7,7 +7,9 @@
 //
 // Nodes of different versions compare digests, so this definition must not change without a new message topic.
 import { hash } from "node:crypto";
-import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
+import type { JobKind } from "@azimuth/foundation/background/job-kinds.ts";
+import type { BackgroundScheduler } from "@azimuth/foundation/background/scheduler.ts";
+import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { CapturedState } from "@azimuth/replication/state-capture.ts";
 import type { EngineIterator, KeyValue } from "@azimuth/storage/engine.ts";
 
@@ -20,8 +22,6 @@ export interface StateDigest {
 const chunkBytes = 64 << 10;
 /** The cost of one pair in bytes, besides its own: reading small pairs takes CPU time rather than bandwidth. */
 const pairOverheadBytes = 256;
-/** A shorter pause is put off until it has added up to this, because timers are no more precise. */
-const pauseMsMin = 5;
 /** A digest that delays a compaction reads this many times as fast, once it has run for this long. */
 const speedUp = { factor: 16, afterMs: 30_000 };
 /** The sum has 128 bits, in words that are added separately. */
@@ -30,13 +30,21 @@ const scratch = Buffer.alloc(8 << 10);
 
 export class DigestReader {
   readonly #clock: Clock;
+  readonly #background: BackgroundScheduler;
+  readonly #kind: JobKind;
   readonly #bytesPerMs: number;
-  #nextReadAt = 0;
   #aheadUntil = -Infinity;
   bytesRead = 0;
 
-  constructor(clock: Clock, bytesPerSecond: number) {
+  constructor(
+    { clock, background }: { readonly clock: Clock; readonly background: BackgroundScheduler },
+    kind: JobKind,
+    bytesPerSecond: number,
+  ) {
+    background.setLimits(kind, { bytesPerSecond });
     this.#clock = clock;
+    this.#background = background;
+    this.#kind = kind;
     this.#bytesPerMs = bytesPerSecond / 1000;
   }
 
@@ -46,35 +54,35 @@ export class DigestReader {
   }
 
   /** Reads the state and closes it. The returned function abandons the work, after which `done` is not called. */
-  digest({ reader, ranges }: CapturedState, done: (result: StateDigest) => void): () => void {
+  digest(group: number, { reader, ranges }: CapturedState, done: (result: StateDigest) => void): () => void {
     const sum = new Uint32Array(sumWords);
     const remaining = [...ranges];
     const startedAt = this.#clock.now();
+    const job = this.#background.start({ kind: this.#kind, group });
     let iterator: EngineIterator | undefined;
-    let pause: Timer | undefined;
     let bytes = 0;
     let isClosed = false;
 
     const close = (): void => {
       if (isClosed) return;
       isClosed = true;
-      pause?.cancel();
+      job.end();
       iterator?.close();
       reader.close();
     };
-    const read = (): void => {
+    const read = (finish: () => void): void => {
       const range = iterator === undefined ? remaining.shift() : undefined;
       if (range !== undefined) iterator = reader.iterate(range);
-      if (iterator !== undefined) return iterator.next(chunkBytes, take);
+      if (iterator !== undefined) return iterator.next(chunkBytes, (pairs) => take(pairs, finish));
       close();
       done({ digest: sum.join("-"), bytes });
     };
-    const take = (pairs: readonly KeyValue[]): void => {
+    const take = (pairs: readonly KeyValue[], finish: () => void): void => {
       if (isClosed) return;
       if (pairs.length === 0) {
         iterator?.close();
         iterator = undefined;
-        return read();
+        return read(finish);
       }
       const before = bytes;
       for (const { key, value } of pairs) {
@@ -82,22 +90,21 @@ export class DigestReader {
         bytes += key.length + value.length;
       }
       const isFaster = reader.delaysCompaction?.() === true && this.#clock.now() - startedAt >= speedUp.afterMs;
-      const pauseMs = this.#charge(bytes - before, pairs.length, isFaster);
-      if (pauseMs >= pauseMsMin) pause = this.#clock.after(pauseMs, read);
-      else this.#clock.defer(() => void (isClosed || read()));
+      job.charge(this.#account(bytes - before, pairs.length, isFaster));
+      finish();
+      this.#clock.defer(() => void (isClosed || job.step(read)));
     };
-    read();
+    job.reserve(chunkBytes, () => job.step(read));
     return close;
   }
 
-  /** Accounts for a chunk, and returns the time until the next may be read. */
-  #charge(bytes: number, pairs: number, isFaster: boolean): number {
-    const now = this.#clock.now();
+  /** Accounts for a chunk, and returns the bytes that it costs against the rate. */
+  #account(bytes: number, pairs: number, isFaster: boolean): number {
     this.bytesRead += bytes;
-    const costMs = (bytes + pairs * pairOverheadBytes) / this.#bytesPerMs;
-    if (isFaster) this.#aheadUntil = Math.max(this.#aheadUntil, now) + costMs;
-    this.#nextReadAt = Math.max(this.#nextReadAt, now) + (isFaster ? costMs / speedUp.factor : costMs);
-    return this.#nextReadAt - now;
+    const cost = bytes + pairs * pairOverheadBytes;
+    if (!isFaster) return cost;
+    this.#aheadUntil = Math.max(this.#aheadUntil, this.#clock.now()) + cost / this.#bytesPerMs;
+    return cost / speedUp.factor;
   }
 }
 

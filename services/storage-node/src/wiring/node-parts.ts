@@ -103,6 +103,7 @@ export function createNodeParts(context: NodeContext): NodeParts {
     {
       ...context.deps,
       host,
+      background: context.background,
       follower: context.follower,
       bytesOf: (group) => context.opened()?.replicas.get(group)?.statistics.bytes ?? 0,
       send: (node, message) => context.sendToNode(node, notice(scrubTopic, message as unknown as Plain)),
@@ -317,6 +318,7 @@ function wireReplicas(
     agreedClock: host.agreedClock,
     past: context.past,
     readScheduler: createReadScheduler(clock),
+    background: context.background,
     vectors: createVectorDeps(context.deps.metrics),
     log,
     files,

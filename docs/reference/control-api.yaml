@@ -854,6 +854,10 @@ components:
         name: { type: string }
         zone: { type: [string, "null"] }
         state: { enum: [running, paused, stopped, killed, exited, silent, unreachable] }
+        background:
+          type: array
+          description: Its background jobs, by kind.
+          items: { type: object, required: [kind, tables, running, waiting, bytes, text] }
     Snapshot:
       type: object
       required: [name, createdAt, tables, items, bytes]

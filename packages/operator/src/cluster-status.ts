@@ -2,6 +2,7 @@
 // --json`. collect-status.ts builds it from the reports of the processes and their host agents (each machine's
 // supervisor).
 import type { WaitingOperation } from "@azimuth/model/maintenance/stop-commands.ts";
+import type { BackgroundView } from "./status/background-work.ts";
 import type { Healing, ReplicaStatus } from "@azimuth/replication/host-api.ts";
 import type { DamagedReplica, GroupName } from "./scrub/scrub-report.ts";
 import type { ReplicationBacklog } from "./replication-report.ts";
@@ -43,6 +44,8 @@ export interface ProcessView {
   readonly isPartlyCutOff?: boolean;
   /** Whether the network partition is an injected fault, which `heal` ends. */
   readonly isCut: boolean;
+  /** Its background jobs, by kind; absent if there are none. */
+  readonly background?: readonly BackgroundView[];
 }
 
 export interface NodeView extends ProcessView {

@@ -20,6 +20,7 @@ import type {
   ZoneView,
 } from "./cluster-status.ts";
 import { Absences } from "./status/absences.ts";
+import { backgroundIn } from "./status/background-work.ts";
 import { withoutDeletedTables } from "./status/deleted-tables.ts";
 import { findCuts, type Cuts, type PeerReport } from "./status/find-cuts.ts";
 import { grayFailureProblems, grayFailuresIn, slowZoneProblems } from "./status/gray-failures.ts";
@@ -268,6 +269,7 @@ function processView(
     cutOffFrom,
     ...(cutOffFrom.length > 0 && cuts.reachesOtherZone(name) && { isPartlyCutOff: true }),
     isCut: listAt(report, "cutFrom").length > 0,
+    ...backgroundIn(name, response.body),
   };
 }
 

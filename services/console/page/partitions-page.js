@@ -25,6 +25,7 @@ export function drawPartitions(picture) {
   const shown = tables.slice(state.first, state.first + tablesPerPage);
   patch(byId("partitions"), ...partitionGroups(shown, picture.accentOf));
   patch(byId("partition-pages"), ...pager(tables.length, (first) => change({ first })));
+  patch(byId("background-work"), ...picture.background.map((text) => element("li", {}, text)));
 }
 
 /** @param {number} count @param {(first: number) => void} go */

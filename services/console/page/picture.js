@@ -116,6 +116,7 @@ function regionPictureOf(now, earlier) {
     routers,
     others,
     processes: [...routers, ...others],
+    background: [...nodes, ...routers].flatMap(({ background = [] }) => background.map(({ text }) => text)),
     partitionCount: status.partitions.length,
     isBusy: recent.some(({ answered, failed, retries }) => answered + failed + retries > 0),
     /** The zones that lead a partition of a user's table. The routers send writes and consistent reads there. */

@@ -8,9 +8,11 @@ import { controlGroup, type PartitionRecord } from "@azimuth/cluster/map/cluster
 import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
 import { generationOf } from "@azimuth/cluster/map/replica-fate.ts";
 import type { RelayedLink } from "@azimuth/cluster/relay/relaying-transport.ts";
+import type { JobStatus } from "@azimuth/foundation/background/scheduler.ts";
 import { keyLayoutOf, keyRangeText } from "@azimuth/operations/key-ranges.ts";
 import type { MapPartition, TableMap } from "@azimuth/operator/locate/key-location.ts";
 import type { Placement, ScrubStatus } from "@azimuth/operator/scrub/scrub-report.ts";
+import { summarizeJobs, type BackgroundWork } from "@azimuth/operator/status/background-work.ts";
 import { sharesKey, type BoundedRange, type SplitBlocker } from "@azimuth/placement/boundary.ts";
 import { blockerReason } from "@azimuth/placement/blocker-reason.ts";
 import {
@@ -70,6 +72,7 @@ export interface NodeStatus {
   readonly replication: HostStats | undefined;
   /** The scrubs and the damaged replicas; undefined until the replicas are opened. */
   readonly scrub?: ScrubStatus | undefined;
+  readonly background?: readonly BackgroundWork[];
   /** The number of nodes that have returned without their data, and whose replicas are not all replaced. */
   readonly retiredNodes?: number;
   /** The evidence that the node is much slower than its peers, if it is. */
@@ -170,6 +173,7 @@ export function nodeStatus(parts: {
   readonly logStore: LogStore;
   readonly disk: DiskStatus | undefined;
   readonly scrub: ScrubStatus | undefined;
+  readonly jobs?: readonly JobStatus[];
   readonly degradation?: Degradation | undefined;
   readonly relayed?: NodeStatus["relayed"];
   readonly delays?: NodeStatus["delays"];
@@ -219,6 +223,7 @@ export function nodeStatus(parts: {
     disk,
     replication: host?.stats(),
     scrub: parts.scrub,
+    background: summarizeJobs(parts.jobs ?? [], (group) => tableOfGroup(follower, group)),
     degraded: degradation && { ...degradation, reason: degradationReason(degradation) },
     ...(parts.isMasking === false && { masksGrayFailures: false }),
     ...(parts.isShifted === true && { isShifted: true }),

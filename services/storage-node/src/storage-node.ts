@@ -430,6 +430,7 @@ class NodeProcess implements StorageNode {
       logStore: this.#deps.logStore,
       disk: this.#opened?.diskGuard?.status(),
       scrub: this.#opened?.scrubber.status(),
+      jobs: this.#background.jobs(),
       degradation: this.#opened?.host.degradation(),
       isMasking: isMasking(this.#deps, this.#config),
       isShifted: isShifted(this.#deps),

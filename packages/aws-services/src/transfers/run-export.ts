@@ -1,11 +1,15 @@
 // Runs one export. It waits until the table's archive (its snapshots and changes in an object store) is complete up to
 // the export time, writes the archived items partition by partition, and writes the manifests last. The files are
 // therefore a point-in-time snapshot, whatever is written meanwhile, and the export puts no load on the partitions.
-// Each completed file is saved with the job, with its last token, so another router can resume after it.
+// Each completed file is saved with the job, with its last token, so another router can resume after it. For each
+// file, the export queues for memory at the router's scheduler of background work.
+import { passBytesMax } from "@azimuth/archive/change-pass.ts";
 import { changesBetween } from "@azimuth/archive/changes-between.ts";
 import { StoreProblem, type Buckets, type ObjectStore } from "@azimuth/archive/object-store.ts";
-import { openTableAt } from "@azimuth/archive/table-at.ts";
+import { openTableAt, readerBytesMax } from "@azimuth/archive/table-at.ts";
 import type { ControlClient, ControlResult } from "@azimuth/cluster/control/control-client.ts";
+import { reserved, waitingFor } from "@azimuth/foundation/background/async-job.ts";
+import type { BackgroundScheduler, Job } from "@azimuth/foundation/background/scheduler.ts";
 import { utf8 } from "@azimuth/foundation/bytes.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
@@ -41,6 +45,7 @@ import { openBucket, transferFailure } from "./transfer-failure.ts";
 export interface ExportDeps {
   readonly clock: Clock;
   readonly log: Logger;
+  readonly background: BackgroundScheduler;
   readonly controlClient: ControlClient;
   readonly buckets: Buckets;
   /** The object store in which tables are archived, if any. */
@@ -52,6 +57,8 @@ const commandDeadlineMs = 5000;
 const pollMs = 200;
 /** How long to wait for the archive to reach the export time. */
 const archiveWaitMs = 600_000;
+/** The memory for the lines that wait for compression, and for the parts of an upload. */
+const outputBytes = 32 << 20;
 
 /** Asks for the table to be archived up to `time`. Callers repeat it until the outcome confirms that. */
 export async function archiveMoment(
@@ -71,10 +78,13 @@ export async function archiveMoment(
 /** The held job contains the export's specification. */
 export async function runExport(deps: ExportDeps, held: LeasedJob<ExportJob>): Promise<void> {
   let ending: Partial<ExportState>;
+  const work = deps.background.start({ kind: "export" });
   try {
-    ending = { status: "COMPLETED", manifest: await writeExport(deps, held) };
+    ending = { status: "COMPLETED", manifest: await writeExport(deps, held, work) };
   } catch (error) {
     ending = { status: "FAILED", failure: transferFailure(error, deps.log, held.job.id) };
+  } finally {
+    work.end();
   }
   const { state, id } = held.job;
   await held.save({ ...held.job, state: { ...state, ...ending, endedAt: deps.clock.wallNow() } });
@@ -82,20 +92,22 @@ export async function runExport(deps: ExportDeps, held: LeasedJob<ExportJob>): P
 }
 
 /** Returns the object key of the summary manifest. */
-async function writeExport(deps: ExportDeps, held: LeasedJob<ExportJob>): Promise<string> {
+async function writeExport(deps: ExportDeps, held: LeasedJob<ExportJob>, work: Job): Promise<string> {
   const { id, wish: spec } = held.job;
   const bucket = encrypting(openBucket(deps.buckets, spec.bucket), spec);
   const folder: ExportFolder = { id, prefix: spec.prefix, isIncremental: spec.changes !== undefined };
   await bucket.put(exportKey(folder, "_started"), new Uint8Array(0));
-  const table = await untilArchived(deps, held);
+  const table = await waitingFor(work, "archive", untilArchived(deps, held));
   if (deps.archive === undefined) throw new StoreProblem("Unavailable", "this router was started without --archive");
   const select = selectorOf(spec, table, deps.parseContext);
-  const { ranges, lines } = await openLines(deps.archive, held.job, table, select);
+  const { ranges, readerBytes, lines } = await openLines(deps.archive, held.job, table, select);
   for (const range of remainingRanges(ranges, held.job.state)) {
+    await reserved(work, readerBytes + outputBytes);
     const number = held.job.state.files.length;
     const pages = checked(held, lines(range));
     const key = dataFileKey(folder, number, spec.format === "ION" ? "ion" : "json");
     const file = await writeDataFile(bucket, key, pages);
+    work.shrink(0);
     const { state } = held.job;
     const position = { files: number + 1, lastToken: range.last };
     await held.save({ ...held.job, state: { ...state, files: [...state.files, file], position } });
@@ -136,13 +148,15 @@ async function openLines(
   select: Select,
 ): Promise<{
   readonly ranges: readonly TokenRange[];
+  readonly readerBytes: number;
   lines(range: TokenRange): AsyncGenerator<readonly ExportedLine[]>;
 }> {
   if (spec.changes === undefined) {
     const point = pointAt(table.recovery, time);
-    const { ranges, items } = await openTableAt(archive, tableId, point.time, point);
+    const { ranges, readerBytes, items } = await openTableAt(archive, tableId, point.time, point);
     return {
       ranges,
+      readerBytes,
       async *lines(range) {
         for await (const page of items(range)) yield select(page).map((item) => lineOf(item, spec.format));
       },
@@ -152,6 +166,8 @@ async function openLines(
   const { ranges, changes } = await changesBetween(archive, tableId, period, table.recovery);
   return {
     ranges,
+    // It has a pass of the period's changes, and reads the table as it was before them.
+    readerBytes: passBytesMax + readerBytesMax,
     async *lines(range) {
       for await (const change of changes(range)) {
         const line = changeLine(change, { spec, table, select });

@@ -2,6 +2,7 @@
 import { hash } from "node:crypto";
 import { ConsumersTable } from "../stream-readers/stream-readers.ts";
 import type { Buckets, ObjectStore } from "@azimuth/archive/object-store.ts";
+import { BackgroundScheduler } from "@azimuth/foundation/background/scheduler.ts";
 import { toHex } from "@azimuth/foundation/bytes.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
@@ -53,6 +54,8 @@ const tokenMs = 8 * 3_600_000;
 const idDigits = 14;
 
 export class Transfers {
+  /** The scheduler of this router's exports. */
+  readonly background: BackgroundScheduler;
   readonly #deps: TransfersDeps & Pick<SystemTableDeps, "parseContext">;
   readonly #table: SystemTable;
   readonly #store: JobStore;
@@ -65,6 +68,7 @@ export class Transfers {
     const table = new SystemTable(deps, { name: transfersTableName, timeToLive: "expires" });
     const store = new JobStore(new ConsumersTable(table));
     const tables = new NewTables(deps);
+    const background = (this.background = new BackgroundScheduler(deps.clock));
     this.#deps = deps;
     this.#table = table;
     this.#store = store;
@@ -85,7 +89,7 @@ export class Transfers {
           const run = deps.runImport ?? (await import("./run-import.ts")).runImport;
           await run({ ...deps, store, tables }, held as LeasedJob<ImportJob>);
         } else {
-          await runExport(deps, held as LeasedJob<ExportJob>);
+          await runExport({ ...deps, background }, held as LeasedJob<ExportJob>);
         }
         ended.labels({ kind, status: status() }).increment();
       },
@@ -98,6 +102,7 @@ export class Transfers {
 
   stop(): void {
     this.#runner.stop();
+    this.background.stop();
   }
 
   async withErrors(): Promise<readonly string[]> {

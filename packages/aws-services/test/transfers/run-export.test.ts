@@ -4,6 +4,7 @@ import { test } from "node:test";
 import { encodeChanges, encodeItems } from "@azimuth/archive/archive-format.ts";
 import { changesKey, itemsKey, wholeItemsKey } from "@azimuth/archive/archive-names.ts";
 import { createMemoryObjectStore } from "@azimuth/archive/memory-object-store.ts";
+import { BackgroundScheduler } from "@azimuth/foundation/background/scheduler.ts";
 import { silentLogger } from "@azimuth/foundation/logger.ts";
 import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
 import { parseItem } from "@azimuth/model/attribute-json.ts";
@@ -32,6 +33,7 @@ async function resume(partitions: readonly string[], saved: Partial<ExportState>
   const deps = {
     clock: new ManualClock(),
     log: silentLogger,
+    background: new BackgroundScheduler(new ManualClock()),
     archive,
     buckets: { open: createMemoryObjectStore },
     parseContext: {},

@@ -40,6 +40,7 @@ export function statusTable(status: ClusterStatus, options: TableOptions): strin
     ...dataTables(status.partitions, options),
     deletedLine(status),
     repairLines(status, options),
+    backgroundLines([...nodes, ...status.routers]),
     availabilityLine(status, options),
     problemLines({ ...status, zones, nodes }),
     ...status.problems,
@@ -81,6 +82,11 @@ function bytesOf(partitions: readonly PartitionView[]): number {
 function deletedLine({ deletedTables: count }: ClusterStatus): string {
   if (count === undefined) return "";
   return `${count === 1 ? "1 deleted table keeps its" : `${count} deleted tables keep their`} streams for up to a day.`;
+}
+
+function backgroundLines(processes: readonly ProcessView[]): string {
+  const lines = processes.flatMap(({ background = [] }) => background.map(({ text }) => `  ${text}`));
+  return lines.length === 0 ? "" : ["Background work:", ...lines].join("\n");
 }
 
 function availabilityLine({ availability }: ClusterStatus, { colour }: TableOptions): string {

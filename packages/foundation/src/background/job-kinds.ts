@@ -26,7 +26,7 @@ export const limitsByKind = {
   import: { bytesMax: 0, priority: 2 },
   "tombstone-purge": { bytesMax: 8 * megabyte, priority: 1 },
   scrub: { bytesMax: 2 * megabyte, priority: 1 },
-  /** It runs in a router. */
+  /** It runs in a router, which has no other kind, and takes no steps. */
   export: { bytesMax: 256 * megabyte, priority: 2 },
 } as const satisfies Record<string, KindLimits>;
 

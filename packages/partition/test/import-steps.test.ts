@@ -14,7 +14,12 @@ test("a write holds no slot while it waits for an index, and one that gets no sl
   const clock = new ManualClock();
   const background = new BackgroundScheduler(clock);
   const [writes, settlements, replies]: [Done[], Done[], PartitionReply[]] = [[], [], []];
-  const step = { partition: 1, write: writes.push.bind(writes), settleIndexes: settlements.push.bind(settlements) };
+  const step = {
+    partition: 1,
+    needsSlot: true,
+    write: writes.push.bind(writes),
+    settleIndexes: settlements.push.bind(settlements),
+  };
   for (let count = 0; count < slotCount + 2; count++) {
     runImportStep({ clock, background } as unknown as PartitionDeps, step, (reply) => void replies.push(reply));
   }
@@ -28,4 +33,8 @@ test("a write holds no slot while it waits for an index, and one that gets no sl
   settlements[0]!({ status: "ok", outcome: { isSettled: true } });
   assert.deepEqual(replies, [{ status: "ok", outcome: { stored: 0 } }, stored]);
   assert.deepEqual([writes.length, background.jobs().length], [slotCount + 1, slotCount]);
+  for (let count = 0; count < 2 * slotCount; count++) {
+    runImportStep({ clock, background } as unknown as PartitionDeps, { ...step, needsSlot: false }, () => {});
+  }
+  assert.equal(writes.length, 3 * slotCount + 1, "the writes of `azimuth import` need no slot");
 });

@@ -23,6 +23,7 @@ import { checkTlsFolder, publicCertificates, publicNames } from "@azimuth/founda
 import { endpointVariables } from "@azimuth/model/aws-apis.ts";
 import type { MemberHost } from "@azimuth/operator/hosting/process-host.ts";
 import { readinessResponse } from "@azimuth/operator/hosting/readiness.ts";
+import { summarizeJobs } from "@azimuth/operator/status/background-work.ts";
 import { createLinkMetrics } from "@azimuth/rpc/link-metrics.ts";
 import { networkRoute } from "@azimuth/rpc/network-route.ts";
 import type { StreamTransport } from "@azimuth/rpc/stream-transport.ts";
@@ -271,6 +272,7 @@ function routerStatus(router: RequestRouter, { config, endpoint }: RouterArgumen
     ready: router.isReady(),
     reached: router.reached(),
     avoidance: router.avoidance(),
+    background: summarizeJobs(router.backgroundJobs()),
     ...(config.authentication && { signatureTimes: [now - clockSkewMs, now + clockSkewMs] }),
   };
 }

@@ -55,6 +55,7 @@ import { withVersionsRecorded } from "./record/versioned-writes.ts";
 import { withSpans } from "./traced-dispatcher.ts";
 import { createRouterMetrics, type RouterMetrics } from "./metrics/router-metrics.ts";
 import type { RouterRequest } from "@azimuth/aws-protocol/router-request.ts";
+import type { JobStatus } from "@azimuth/foundation/background/scheduler.ts";
 import { Transfers, type TransfersDeps } from "@azimuth/aws-services/transfers/transfers.ts";
 import { requestMs } from "@azimuth/rpc/request-timeouts.ts";
 import { createLoadShedder, type LoadShedder, type LoadShedderDeps } from "./load-shedding/load-shedder.ts";
@@ -148,6 +149,8 @@ export interface RequestRouter {
   watchNodes(listener: (nodes: readonly Member[]) => void): void;
   /** Returns the names of the nodes that respond, directly or through a relay. */
   reached(): readonly string[];
+  /** Returns the exports that this router runs. */
+  backgroundJobs(): readonly JobStatus[];
   readonly metrics: RouterMetrics;
   readonly recorder: Recorder;
   /** Undefined unless the cluster has several regions. */
@@ -198,6 +201,7 @@ export function createRequestRouter(deps: RequestRouterDeps, config: RequestRout
     handleOther: (request) => handleServiceRequest(serviceDeps, request),
     isRestPath: (path) => restPaths.some((prefix) => path.startsWith(prefix)),
     usage: () => admission.usage(),
+    backgroundJobs: () => transfers.background.jobs(),
     map: () => cluster.follower.map(),
     watchNodes: (listener) => watchNodes(cluster.follower, listener),
     isReady: canServe,

@@ -9,6 +9,8 @@ type Done = (reply: PartitionReply) => void;
 
 export interface ImportStep {
   readonly partition: number;
+  /** False for `azimuth import`, whose requests the router limits like those of any client. */
+  readonly needsSlot: boolean;
   write(done: Done): void;
   settleIndexes(done: Done): void;
 }
@@ -20,8 +22,7 @@ export function runImportStep({ background, clock }: PartitionDeps, step: Import
     job.end();
     done(reply);
   };
-  job.step((finish) => {
-    if (job.isOver) return end({ status: "ok", outcome: nothingStored });
+  const run = (finish: () => void): void => {
     step.write((reply) => {
       finish();
       if (reply.status !== "ok") return end(reply);
@@ -31,5 +32,7 @@ export function runImportStep({ background, clock }: PartitionDeps, step: Import
         end(isSettled ? reply : { status: "ok", outcome: nothingStored });
       });
     });
-  });
+  };
+  if (!step.needsSlot) return run(() => {});
+  job.step((finish) => (job.isOver ? end({ status: "ok", outcome: nothingStored }) : run(finish)));
 }

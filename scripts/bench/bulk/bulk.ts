@@ -96,8 +96,7 @@ async function forEachJob(
   rows: number,
   work: (job: Job, run: BulkRun) => Promise<unknown>,
 ): Promise<void> {
-  const formats = options.isBesideEtcd ? (["CSV", "JSON"] as const) : (["CSV"] as const);
-  for (const format of formats) await writeRows(join(cluster.bucketFolder, objectKey(format)), format, rows);
+  for (const format of options.formats) await writeRows(join(cluster.bucketFolder, objectKey(format)), format, rows);
   const source = {};
   for (const job of options.jobs) {
     const run: BulkRun = { cluster, signal, rows, table: "Rows", source, failures: [], notes: [] };

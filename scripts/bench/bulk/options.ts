@@ -7,12 +7,13 @@ export type Options = ReturnType<typeof parseOptions>;
 export const usage = `npm run bench -- --bulk [options]
 
   --rows N,M      the numbers of rows (default: 50000,500000, or 5000000 with --kill)
-  --jobs PATTERN  run only etcd's load and the jobs whose names match this regular expression, in any case
+  --jobs PATTERN  run only the jobs whose names match this regular expression, in any case
   --kill          run only one ImportTable, and kill the table's leader and the router in its middle
   --quick         omit the warm-up
   --profile DIR   write and summarize CPU profiles of the router and the nodes
 
 Jobs:
+  etcd
 ${jobs.map(({ name }) => `  ${name}`).join("\n")}`;
 
 /** Throws an error with a message for the user if an option is invalid. */
@@ -31,11 +32,12 @@ export function parseOptions(args: readonly string[]) {
   }
   const pattern = new RegExp(values.jobs ?? "", "i");
   const chosen = values.kill ? [importWithKill] : jobs.filter(({ name }) => pattern.test(name));
-  if (chosen.length === 0) throw new Error(`no job matches "${values.jobs}"`);
+  if (chosen.length === 0) throw new Error(`no job of Azimuth matches "${values.jobs}"`);
   return {
     sizes,
     jobs: chosen,
-    isBesideEtcd: !values.kill,
+    isBesideEtcd: !values.kill && pattern.test("etcd"),
+    formats: values.kill ? (["CSV"] as const) : (["CSV", "JSON"] as const),
     warmsUp: !values.kill && !values.quick,
     profile: values.profile,
     isHelp: values.help,

@@ -45,6 +45,16 @@ export function decodeItem(bytes: Uint8Array): Item {
   return readAttributes(reader);
 }
 
+/** Decodes one top-level attribute, and passes over the others without decoding them. */
+export function decodeAttribute(bytes: Uint8Array, name: string): AttributeValue | undefined {
+  const reader = createReader(bytes, 4);
+  for (let rest = reader.varint(); rest > 0; rest--) {
+    if (reader.name() === name) return readValue(reader);
+    skipValue(reader);
+  }
+  return undefined;
+}
+
 export function decodeValue(bytes: Uint8Array): AttributeValue {
   return readValue(createReader(bytes, 0));
 }
@@ -249,6 +259,17 @@ function readValue(reader: EncodedReader): AttributeValue {
       return { type: "BS", value: readElements(reader, (from) => from.bytes()) };
     default:
       return reader.corrupt(`value tag ${tag}`);
+  }
+}
+
+function skipValue(reader: EncodedReader): void {
+  const tag = reader.byte();
+  if (tag === valueTag.true || tag === valueTag.false || tag === valueTag.NULL) return;
+  if (tag === valueTag.S || tag === valueTag.N || tag === valueTag.B) return void reader.take(reader.varint());
+  for (let rest = reader.varint(); rest > 0; rest--) {
+    // This is a member's name, or an element of a set.
+    if (tag !== valueTag.L) reader.take(reader.varint());
+    if (tag === valueTag.L || tag === valueTag.M) skipValue(reader);
   }
 }
 

@@ -5,6 +5,7 @@ import fc from "fast-check";
 import type { AttributeValue, Item } from "@azimuth/model/attribute-value.ts";
 import { itemToJson, parseItem, type JsonObject } from "@azimuth/model/attribute-json.ts";
 import {
+  decodeAttribute,
   decodeItem,
   decodeValue,
   encodeItem,
@@ -24,6 +25,17 @@ test("an item comes back from its binary form", () => {
       assert.ok(equalItems(decodeItem(bytes), item));
       assert.equal(encodedItemSize(bytes), itemSize(item));
     }),
+  );
+});
+
+test("each attribute is found among the others, and a missing one is not", () => {
+  fc.assert(
+    fc.property(arbitraryItem, (item) => {
+      const bytes = encodeItem(item);
+      for (const [name, value] of item) assert.ok(equalValues(decodeAttribute(bytes, name)!, value));
+      assert.equal(decodeAttribute(bytes, `${[...item.keys()].join()}?`), undefined);
+    }),
+    { seed: 1 },
   );
 });
 

@@ -6,7 +6,7 @@
 // An item has expired when the table's TTL attribute is a number of seconds since 1970 that is past, but not by more
 // than five years (then it is treated as malformed, as DynamoDB does).
 import { probe } from "@azimuth/foundation/probe.ts";
-import { decodeItem } from "@azimuth/model/item-codec.ts";
+import { decodeAttribute } from "@azimuth/model/item-codec.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { KeyValue } from "@azimuth/storage/engine.ts";
 import { lockKey } from "@azimuth/storage/keys/lock-key.ts";
@@ -162,6 +162,6 @@ export function hasExpired(table: TableDefinition, item: Uint8Array, nowMs: numb
 
 /** Returns milliseconds since 1970, or Infinity if the attribute is not a number. */
 function expiryTimeOf(attribute: string, item: Uint8Array): number {
-  const value = decodeItem(item).get(attribute);
+  const value = decodeAttribute(item, attribute);
   return value?.type === "N" ? 1000 * Number(value.value) : Infinity;
 }

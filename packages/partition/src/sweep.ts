@@ -76,7 +76,7 @@ export function sweepItems(deps: PartitionDeps, state: ReplicaState, writes: Wri
   };
 
   const read = (start: Uint8Array, finish: () => void): void => {
-    const iterator = deps.engine.iterate({ start, end: range.end, pairBytes });
+    const iterator = deps.engine.iterate({ start, end: range.end, pairBytes, expectedPairs: sweepItemsMax });
     iterator.next(sweepChunkBytes, (pairs) => {
       const chunk = pairs
         .slice(0, sweepItemsMax)

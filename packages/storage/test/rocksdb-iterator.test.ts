@@ -39,3 +39,20 @@ for (const isEncrypted of [false, true])
         );
       });
     }
+
+test("a first chunk is large only if the caller knows the size of the pairs and expects many", async (context) => {
+  const { engine } = await openBench(context);
+  await write(engine, ...keys.map((key) => put(key, "old")));
+  const counts: number[] = [];
+  for (const [pairBytes, expectedPairs] of [
+    [10, 32],
+    [0, 128],
+    [10, 128],
+    [1024, 128],
+  ] as const) {
+    const iterator = engine.iterate({ ...range, pairBytes, expectedPairs });
+    counts.push((await next(iterator, 4096)).length);
+    iterator.close();
+  }
+  assert.deepEqual(counts, [32, 32, 128, 4]);
+});

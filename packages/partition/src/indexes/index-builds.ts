@@ -7,6 +7,7 @@
 //
 // When the index has applied everything queued up to the end of the scan, the leader logs that this partition is done.
 // The control plane makes the index ACTIVE once all partitions are. A new leader restarts the backfill.
+import { equalBytes } from "@azimuth/foundation/bytes.ts";
 import { decodeItem } from "@azimuth/model/item-codec.ts";
 import type { IndexDefinition, TableDefinition } from "@azimuth/model/table.ts";
 import { indexEntryOf } from "@azimuth/operations/index-entries.ts";
@@ -81,10 +82,11 @@ export class IndexBuilds {
   #taskOf(indexId: number, key: Uint8Array, found: Uint8Array): WriteTask | undefined {
     const { descriptor } = this.#state;
     const current = this.#deps.findTable(descriptor.tableId);
-    if (current === undefined || entryOf(current, indexId, found) === undefined) return undefined;
+    const scanned = current && entryOf(current, indexId, found);
+    if (scanned === undefined) return undefined;
     const task = ownTask(descriptor, [key], (lookup, table): TaskDecision => {
       const item = lookup(key);
-      const entry = item && entryOf(table, indexId, item);
+      const entry = item && (table === current && equalBytes(item, found) ? scanned : entryOf(table, indexId, item));
       if (entry === undefined) return nothingToDo({});
       const changes = [{ indexId, token: entry.token, key: entry.key, value: entry.value }];
       return { ...nothingToDo({}), indexWork: indexWork(table, { changes }) };

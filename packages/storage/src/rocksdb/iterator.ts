@@ -135,10 +135,11 @@ export class RocksDbIterator implements EngineIterator {
   }
 
   #setCapacity(native: NativeIterator, bytesMax: number): void {
+    const { pairBytes = 0, expectedPairs = firstChunkPairs } = this.#options;
     const average =
       this.#pairsSeen > 0
         ? this.#bytesSeen / this.#pairsSeen
-        : Math.max(this.#options.pairBytes ?? 0, bytesMax / firstChunkPairs);
+        : Math.max(pairBytes, bytesMax / (pairBytes > 0 ? expectedPairs : firstChunkPairs));
     const wanted = Math.min(chunkPairsMax, Math.max(1, Math.ceil(bytesMax / Math.max(average, 1))));
     if (wanted === native._capacity) return;
     native._capacity = wanted;

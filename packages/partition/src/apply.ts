@@ -15,7 +15,7 @@ import { indexQueueKey } from "@azimuth/storage/keys/index-queue-key.ts";
 import { partitionStatisticsKey } from "@azimuth/storage/keys/partition-statistics-key.ts";
 import { applyArchiveWork, splitArchive } from "./archiving/apply-archive-work.ts";
 import type { PartitionDeps } from "./deps.ts";
-import { decodeEntry, encodeChange, type IndexWork, type PartitionEntry } from "./entry-codec.ts";
+import { decodeEntry, queueRecordsOf, type IndexWork, type PartitionEntry } from "./entry-codec.ts";
 import { applyGlobalWork, splitGlobalState } from "./global/apply-global-work.ts";
 import type { IndexQueue } from "./indexes/index-queue.ts";
 import type { ReplicaState } from "./replica-state.ts";
@@ -161,9 +161,9 @@ export class EntryApplier {
       descriptor: { partition },
       statistics,
     } = this.#state;
-    work.changes.forEach((change, ordinal) => {
-      batch.push({ kind: "put", key: indexQueueKey(partition, { index, ordinal }), value: encodeChange(change) });
-    });
+    for (const { ordinal, value } of queueRecordsOf(work)) {
+      batch.push({ kind: "put", key: indexQueueKey(partition, { index, ordinal }), value });
+    }
     if (work.changes.length > 0) this.#hasQueued = true;
     const queued = statistics.queued + work.changes.length - work.removed;
     assert(queued >= 0, `partition ${partition} took more out of its index queue than there was`);

@@ -26,6 +26,8 @@
 //   [archive work (archiving/archive-work.ts)]    when extensions & hasArchiveWork
 //   [global table work (global/global-work.ts)]   when extensions & hasGlobalWork
 //   [the split point's bytes after its token]     when extensions & splitsKey
+//
+// The extension `packsChanges` has no data.
 import { assert } from "@azimuth/foundation/assert.ts";
 import { ByteReader, ByteWriter, toHex } from "@azimuth/foundation/bytes.ts";
 import { isWithinKey, tokenOfBoundary } from "@azimuth/placement/boundary.ts";
@@ -50,7 +52,10 @@ const hasStreamWork = 1;
 const hasArchiveWork = 2;
 const hasGlobalWork = 4;
 const splitsKey = 8;
-const knownExtensions = hasStreamWork | hasArchiveWork | hasGlobalWork | splitsKey;
+const packsChanges = 16;
+const knownExtensions = hasStreamWork | hasArchiveWork | hasGlobalWork | splitsKey | packsChanges;
+/** A packed record of the index queue ends with the change that reaches this size. It is part of the format. */
+const packedRecordBytes = 32 << 10;
 const countBias = 2 ** 31;
 const bytesBias = 2 ** 40;
 
@@ -83,11 +88,13 @@ export interface QueuedChange {
 export interface IndexWork {
   /** TableDefinition.indexVersion under which this was decided. */
   readonly indexVersion: number;
-  /** The number of records that the effects remove from the queue. */
+  /** The number of changes that the effects remove from the queue. */
   readonly removed: number;
   /** If not empty, the new list of global indexes that this partition has backfilled. */
   readonly built: readonly number[];
   readonly changes: readonly QueuedChange[];
+  /** Whether many of the changes share each record of the queue. */
+  readonly isPacked?: boolean;
 }
 
 export interface PartitionEntry {
@@ -121,7 +128,9 @@ export function encodeEntry(entry: PartitionEntry): Uint8Array {
     (streamWork === undefined ? 0 : hasStreamWork) |
     (archiveWork === undefined ? 0 : hasArchiveWork) |
     (globalWork === undefined ? 0 : hasGlobalWork) |
-    (split && isWithinKey(split.at) ? splitsKey : 0);
+    (split && isWithinKey(split.at) ? splitsKey : 0) |
+    (indexWork?.isPacked === true ? packsChanges : 0);
+  for (const { key, value } of indexWork?.changes ?? []) estimate += 24 + key.length + (value?.length ?? 0);
   if (streamWork?.kind === "change") estimate += 16 + (streamWork.before?.length ?? 0);
   if (archiveWork?.kind === "change") estimate += archiveWork.before?.length ?? 0;
   const writer = new ByteWriter(estimate);
@@ -176,7 +185,7 @@ export function decodeEntry(bytes: Uint8Array): PartitionEntry {
     const token = reader.hex(8);
     record = { requestToken, token, outcome: reader.bytes(), isRetry: (flags & isRetry) !== 0 };
   }
-  const indexWork = (flags & hasIndexWork) === 0 ? undefined : readIndexWork(reader);
+  const indexWork = (flags & hasIndexWork) === 0 ? undefined : readIndexWork(reader, (extensions & packsChanges) !== 0);
   const localDeltas = (flags & hasLocalDeltas) === 0 ? undefined : readLocalDeltas(reader);
   let split = (flags & hasSplit) === 0 ? undefined : readSplit(reader);
   const streamWork = (extensions & hasStreamWork) === 0 ? undefined : readStreamWork(reader);
@@ -238,14 +247,14 @@ function writeIndexWork(writer: ByteWriter, { indexVersion, removed, built, chan
   for (const change of changes) writeChange(writer, change);
 }
 
-function readIndexWork(reader: ByteReader): IndexWork {
+function readIndexWork(reader: ByteReader, isPacked: boolean): IndexWork {
   const indexVersion = reader.varint();
   const removed = reader.varint();
   const built: number[] = [];
   for (let count = reader.varint(); count > 0; count--) built.push(reader.varint());
   const changes: QueuedChange[] = [];
   for (let count = reader.varint(); count > 0; count--) changes.push(readChange(reader));
-  return { indexVersion, removed, built, changes };
+  return { indexVersion, removed, built, changes, ...(isPacked && { isPacked }) };
 }
 
 function writeSplit(writer: ByteWriter, { child, at, voters, preparedAt, items, bytes, localIndexes }: Split): void {
@@ -281,13 +290,26 @@ function readChange(reader: ByteReader): QueuedChange {
   return { indexId, token, key, value: kind === 1 ? reader.bytes() : undefined };
 }
 
-/** Encodes a change as it is stored in the queue. */
-export function encodeChange(change: QueuedChange): Uint8Array {
-  const writer = new ByteWriter(64 + change.key.length + (change.value?.length ?? 0));
-  writeChange(writer, change);
-  return writer.finish();
+/** Encodes an entry's changes as records of the queue. `ordinal` is the position of a record's first change. */
+export function queueRecordsOf({ changes, isPacked }: IndexWork): readonly { ordinal: number; value: Uint8Array }[] {
+  const records = [];
+  for (let ordinal = 0, end = 0; ordinal < changes.length; ordinal = end) {
+    let bytes = 0;
+    do {
+      const { key, value } = changes[end++] as QueuedChange;
+      bytes += 32 + key.length + (value?.length ?? 0);
+    } while (isPacked === true && end < changes.length && bytes < packedRecordBytes);
+    const writer = new ByteWriter(bytes);
+    for (let at = ordinal; at < end; at++) writeChange(writer, changes[at] as QueuedChange);
+    records.push({ ordinal, value: writer.finish() });
+  }
+  return records;
 }
 
-export function decodeChange(bytes: Uint8Array): QueuedChange {
-  return readChange(new ByteReader(bytes));
+/** Returns the changes of a record of the queue. Their byte fields are views of `bytes`. */
+export function decodeQueueRecord(bytes: Uint8Array): readonly QueuedChange[] {
+  const reader = new ByteReader(bytes);
+  const changes: QueuedChange[] = [];
+  while (reader.remaining > 0) changes.push(readChange(reader));
+  return changes;
 }

@@ -49,6 +49,8 @@ export const queuedChangesForSweepMax = 2_000;
 /** Changes, and bytes of them, read from the queue and sent at a time. */
 export const queueBatchMax = 500;
 export const queueBatchBytes = 512 << 10;
+/** The records that are read from the queue at a time. They may be much larger than those before them. */
+export const queueReadRecordsMax = 128;
 /** The pause before a failed delivery is retried. */
 export const queueRetryPauseMs = 50;
 /** The size limit of an item collection (items and local index entries of one partition key): 10 GB. */

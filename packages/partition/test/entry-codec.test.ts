@@ -148,7 +148,7 @@ test("an entry may have further flags, and one with a flag that is not known is 
   const original = { ...empty, epoch: 1, generation: 2, effects: [{ kind: "delete" as const, key: text("gone") }] };
   const entry = encodeEntry(original);
   assert.deepEqual(plain(decodeEntry(withExtensions(entry, 0))), plain(original));
-  assert.throws(() => decodeEntry(withExtensions(entry, 16)), /written by a newer version of Azimuth/);
+  assert.throws(() => decodeEntry(withExtensions(entry, 64)), /written by a newer version of Azimuth/);
   const unknown = Buffer.from(entry);
   unknown[2] = 64;
   assert.throws(() => decodeEntry(unknown), /written by a newer version of Azimuth/);

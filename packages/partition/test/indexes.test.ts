@@ -37,8 +37,9 @@ class Pair {
   index: PartitionBench;
   readonly #create: () => readonly [PartitionBench, PartitionBench];
 
-  constructor(definition = table) {
+  constructor(definition = table, { mayPack = true } = {}) {
     const indexes = {
+      mayPack: () => mayPack,
       locate: () => 2,
       deliver: (_partition: number, command: IndexWriteCommand, done: (taken: boolean) => void) =>
         void this.sent.push({ command, done }),
@@ -326,6 +327,35 @@ test("an index added to a live table is filled in order with the writes, and rep
   pair.put("c", "red");
   assert.deepEqual(pair.base.partition.statistics.builtIndexes, [8], "it stays built");
 });
+
+for (const [mayPack, records] of [
+  [true, 2],
+  [false, 100],
+] as const) {
+  test(`a backfill's 100 changes take ${records} records ${mayPack ? "after" : "during"} an upgrade, and a new leader sends them`, () => {
+    const pair = new Pair(plainTable, { mayPack });
+    const ids = Array.from({ length: 100 }, (_, id) => `${id}`);
+    for (const id of ids) pair.put(id, "red", { text: { S: "x".repeat(400) } });
+    pair.base.table = { ...table, indexes: [{ ...byGroup, status: "CREATING", backfilling: true }] };
+    pair.base.partition.followTable();
+    pair.base.settle();
+    for (let round = 0; round < 5; round++) pair.base.apply();
+    assert.deepEqual([pair.queued(), pair.base.partition.statistics.queued], [records, 100]);
+    const first = pair.sent.shift()!.command;
+    assert.deepEqual(
+      first.changes.map(({ ordinal }) => `${ordinal}`),
+      ids,
+    );
+    pair.put("7", "blue");
+    pair.replace();
+    pair.base.table = table;
+    pair.base.elapse();
+    pair.deliverAll();
+    pair.take(first);
+    assert.deepEqual(pair.entries(), ids.map((id) => `${id}:${id === "7" ? "blue" : "red"}`).sort());
+    assert.deepEqual([pair.queued(), pair.base.partition.statistics.queued], [0, 0]);
+  });
+}
 
 test("an index is reported as built while later writes are still on their way to it: there may always be some", () => {
   const pair = new Pair(plainTable);

@@ -4,6 +4,7 @@
 // index-queue.ts).
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { BatchDispatcher } from "@azimuth/cluster/delivery/dispatch.ts";
+import { hasOutdatedNode, packedQueueVersion } from "@azimuth/cluster/map/key-splits.ts";
 import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
 import type { IndexDeps } from "@azimuth/partition/deps.ts";
 import { indexWriteMethod } from "@azimuth/partition/indexes/index-writes.ts";
@@ -27,6 +28,7 @@ export function createIndexSender({ clock, dispatcher, routes, lag }: IndexSende
   const longerMsByPartition = new Map<number, number>();
   return {
     locate: (indexId, token, key) => routes.partitionFor(indexId, token, key)?.partition,
+    mayPack: () => !hasOutdatedNode(routes.nodes(), packedQueueVersion),
     deliver(partition, command, done) {
       const batch = { partition, method: indexWriteMethod, body: encodeBody(command) };
       const withinMs = longerMsByPartition.get(partition) ?? deadlineMs;

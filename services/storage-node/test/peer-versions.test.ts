@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { protocolVersion } from "@azimuth/cluster/map/key-splits.ts";
+import { createIndexSender, type IndexSenderDeps } from "../src/index-sender.ts";
 import { PeerVersions, upgradeSettlesMs } from "../src/readiness/peer-versions.ts";
 
 test("an earlier router delays splits within a key until it has been gone for a while", () => {
@@ -24,4 +25,19 @@ test("an earlier router delays splits within a key until it has been gone for a 
   );
   versions.notePing("other", protocolVersion);
   assert.equal(versions.isOutdated("other"), false);
+});
+
+test("index changes are packed only when every node that may return can read them", () => {
+  const mayPack = (...nodes: readonly object[]) =>
+    createIndexSender({ routes: { nodes: () => nodes } } as unknown as IndexSenderDeps).mayPack?.();
+  const current = { protocol: protocolVersion };
+  assert.deepEqual(
+    [
+      mayPack(current, current),
+      mayPack(current, { protocol: 1 }),
+      mayPack(current, {}),
+      mayPack(current, { retired: true }),
+    ],
+    [true, false, false, true],
+  );
 });

@@ -4,12 +4,14 @@ import type { SplitBlocker } from "@azimuth/placement/boundary.ts";
 import type { NodeRecord } from "./cluster-map.ts";
 
 /**
- * The version that nodes register and routers send with their pings. Version 0 routes by the token alone, and version 1
- * stops without asking the control plane.
+ * The version that nodes register and routers send with their pings. Version 0 routes by the token alone, version 1
+ * stops without asking the control plane, and version 2 stores one change in each record of the index queue.
  */
-export const protocolVersion = 2;
+export const protocolVersion = 3;
 /** The first version that routes within a partition key. */
 export const keySplitsVersion = 1;
+/** The first version that reads packed records of the index queue. */
+export const packedQueueVersion = 3;
 
 interface IndexedTable extends Pick<TableDefinition, "tableId" | "name"> {
   readonly indexes?: readonly Pick<IndexDefinition, "indexId" | "kind" | "vector">[] | undefined;
@@ -26,7 +28,7 @@ export function wholeKeysReason(
 }
 
 /** Returns whether a node that may return has last run an earlier version. */
-export function hasOutdatedNode(nodes: Iterable<NodeRecord>): boolean {
-  for (const { retired, protocol = 0 } of nodes) if (retired !== true && protocol < keySplitsVersion) return true;
+export function hasOutdatedNode(nodes: Iterable<NodeRecord>, version = keySplitsVersion): boolean {
+  for (const { retired, protocol = 0 } of nodes) if (retired !== true && protocol < version) return true;
   return false;
 }

@@ -6,17 +6,19 @@
 // (index-writes.ts) discard duplicates. Changes for a deleted index are removed unsent.
 import { assert } from "@azimuth/foundation/assert.ts";
 import { buggify } from "@azimuth/foundation/buggify.ts";
+import type { KeyValue } from "@azimuth/storage/engine.ts";
 import { decodeIndexQueueKey, indexQueueRange, type QueuePosition } from "@azimuth/storage/keys/index-queue-key.ts";
 import { withCharges } from "../capacity/index-charges.ts";
 import type { PartitionDeps } from "../deps.ts";
-import { decodeChange, type QueuedChange } from "../entry-codec.ts";
+import { decodeQueueRecord, type QueuedChange } from "../entry-codec.ts";
 import type { IndexWriteCommand } from "./index-writes.ts";
-import { queueBatchBytes, queueBatchMax, queueRetryPauseMs } from "../limits.ts";
+import { queueBatchBytes, queueBatchMax, queueReadRecordsMax, queueRetryPauseMs } from "../limits.ts";
 import type { ReplicaState } from "../replica-state.ts";
 import type { WritePath } from "../writes/write-path.ts";
 import { ownTask } from "../writes/write-task.ts";
 
 interface WaitingRecord {
+  /** The key of the stored record. The changes of a packed record share this object, and are in one batch. */
   readonly storedKey: Uint8Array;
   readonly position: QueuePosition;
   readonly change: QueuedChange;
@@ -32,6 +34,7 @@ export class IndexQueue {
   #mayHaveMore = false;
   /** The last record that is acknowledged. */
   #cursor: Uint8Array | undefined;
+  /** For each acknowledged change, the key of its record. */
   #toRemove: Uint8Array[] = [];
   #removing = false;
   /** Log index of the oldest change that is not acknowledged; undefined when none was found. */
@@ -82,13 +85,14 @@ export class IndexQueue {
     const from = this.#cursor === undefined ? start : Buffer.concat([this.#cursor, Buffer.of(0)]);
     this.#busy = true;
     this.#mayHaveMore = false;
-    const iterator = this.#deps.engine.iterate({ start: from, end, pairBytes: this.#pairBytes });
+    const iterator = this.#deps.engine.iterate({
+      start: from,
+      end,
+      pairBytes: this.#pairBytes,
+      expectedPairs: queueReadRecordsMax,
+    });
     iterator.next(queueBatchBytes, (pairs) => {
-      const records = pairs.slice(0, queueBatchMax).map(({ key, value }): WaitingRecord => ({
-        storedKey: Uint8Array.from(key),
-        position: decodeIndexQueueKey(key),
-        change: decodeChange(Uint8Array.from(value)),
-      }));
+      const records = batchOf(pairs);
       this.#pairBytes = pairs.reduce((sum, { value }) => sum + value.length, 0) / Math.max(1, pairs.length);
       iterator.close();
       if (resetCount !== this.#resetCount) return;
@@ -110,7 +114,8 @@ export class IndexQueue {
       if (failed.length === 0 && buggify("an index change is sent again")) failed.push(...remaining);
       this.#isFailing = failed.length > 0;
       if (!this.#isFailing) return this.#acknowledged(batch);
-      const inOrder = remaining.filter((record) => failed.includes(record));
+      const unacknowledged = new Set(failed);
+      const inOrder = remaining.filter((record) => unacknowledged.has(record));
       this.#deps.clock.after(queueRetryPauseMs, () => {
         if (resetCount === this.#resetCount) this.#deliver(batch, inOrder);
       });
@@ -147,7 +152,8 @@ export class IndexQueue {
       if (!live.has(indexId) && !isOld) continue;
       const target = live.has(indexId) ? this.#deps.indexes.locate(indexId, token, key) : undefined;
       if (target === undefined) unplaced.push(record);
-      else wanted.set(target, [...(wanted.get(target) ?? []), record]);
+      else if (wanted.has(target)) wanted.get(target)!.push(record);
+      else wanted.set(target, [record]);
     }
     return { wanted, unplaced };
   }
@@ -185,7 +191,7 @@ export class IndexQueue {
     this.#removing = true;
     const removal = ownTask(this.#state.descriptor, [], (_lookup, table) => ({
       effects: [],
-      unseen: keys.map((key) => ({ kind: "delete", key })),
+      unseen: Array.from(new Set(keys), (key) => ({ kind: "delete", key })),
       itemCountDelta: 0,
       itemBytesDelta: 0,
       indexWork: { indexVersion: table.indexVersion ?? 0, removed: keys.length, built: [], changes: [] },
@@ -207,4 +213,18 @@ export class IndexQueue {
       });
     });
   }
+}
+
+/** Decodes whole records, up to the one that fills a batch. */
+function batchOf(pairs: readonly KeyValue[]): readonly WaitingRecord[] {
+  const batch: WaitingRecord[] = [];
+  for (const { key, value } of pairs) {
+    if (batch.length >= queueBatchMax) break;
+    const storedKey = Uint8Array.from(key);
+    const { index, ordinal } = decodeIndexQueueKey(key);
+    for (const [at, change] of decodeQueueRecord(Buffer.from(value)).entries()) {
+      batch.push({ storedKey, position: { index, ordinal: ordinal + at }, change });
+    }
+  }
+  return batch;
 }

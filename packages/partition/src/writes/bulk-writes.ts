@@ -59,12 +59,13 @@ function mergeDecisions(decisions: readonly TaskDecision[]): TaskDecision {
   const sum = (field: "itemCountDelta" | "itemBytesDelta"): number =>
     decisions.reduce((total, decision) => total + decision[field], 0);
   const indexWork = decisions.find((decision) => decision.indexWork !== undefined)?.indexWork;
+  const changes = decisions.flatMap((decision) => decision.indexWork?.changes ?? []);
   return {
     effects: decisions.flatMap(({ effects }) => effects),
     unseen: decisions.flatMap(({ unseen }) => unseen),
     itemCountDelta: sum("itemCountDelta"),
     itemBytesDelta: sum("itemBytesDelta"),
-    indexWork: indexWork && { ...indexWork, changes: decisions.flatMap((each) => each.indexWork?.changes ?? []) },
+    indexWork: indexWork && { ...indexWork, changes, isPacked: changes.length > 1 },
     localDeltas: decisions.flatMap(({ localDeltas = [] }) => localDeltas),
     outcome: { parts: decisions.map(({ outcome }) => outcome) } satisfies MergedOutcome,
   };

@@ -449,7 +449,7 @@ class LeaderWritePath implements WritePath {
       itemCountDelta,
       itemBytesDelta,
       record,
-      indexWork,
+      indexWork: indexWork?.isPacked && !this.#deps.indexes.mayPack?.() ? { ...indexWork, isPacked: false } : indexWork,
       localDeltas,
       streamWork: works.streamWork,
       archiveWork: works.archiveWork,

@@ -2,7 +2,8 @@
 // changes (packages/partition, index-queue.ts).
 //
 // A record is made by the entry of the table partition's log that changed the item, so the order of the keys is the
-// order of the changes, and the position (log index, ordinal) identifies a change permanently.
+// order of the changes, and the position (log index, ordinal) identifies a change permanently. A record of
+// a bulk job has several consecutive changes, under the position of the first.
 import { ByteReader, ByteWriter } from "@azimuth/foundation/bytes.ts";
 import { assert } from "@azimuth/foundation/assert.ts";
 import { indexQueueSpace } from "./spaces.ts";

@@ -116,38 +116,44 @@ async function measureConsole(run: ManyTablesRun, cluster: Cluster): Promise<voi
 
 /** The writes themselves take time, so the same writes are first timed without a crash. */
 async function measureCrash(run: ManyTablesRun, cluster: Cluster, names: readonly string[]): Promise<void> {
-  const secondsOf = async (before: () => void): Promise<string> => {
+  const timesOf = async (before: () => void): Promise<{ readonly all: string; readonly slowest: string }> => {
     const left = [...names];
+    let slowestMs = 0;
     const began = performance.now();
     before();
     await Promise.all(
       Array.from({ length: writersAtOnce }, () =>
         withConnection(run, cluster, async (send) => {
           for (let TableName = left.pop(); TableName !== undefined; TableName = left.pop()) {
+            const sentAt = performance.now();
             await send("PutItem", { TableName, Item: { id: { S: "a" } } });
+            slowestMs = Math.max(slowestMs, performance.now() - sentAt);
           }
         }),
       ),
     );
-    return secondsSince(began);
+    return { all: secondsSince(began), slowest: (slowestMs / 1000).toFixed(1) };
   };
-  const healthy = await secondsOf(() => {});
+  const healthy = await timesOf(() => {});
   // The groups go quiet again.
   await pause(run, 5000);
   const { nodes, partitions } = (await (await fetch(`${cluster.console}/api/status`)).json()) as ClusterStatus;
   const { name, leading, pid } = nodes.reduce((most, node) => (node.leading > most.leading ? node : most));
   if (pid === null) throw new Error(`${name} does not run`);
   const killedAt = Date.now();
-  const crashed = await secondsOf(() => process.kill(pid, "SIGKILL"));
+  const crashed = await timesOf(() => process.kill(pid, "SIGKILL"));
   run.say(
-    `${name} was killed with ${leading} leaders: every table had taken a write after ${crashed} s ` +
-      `(aim: at most 3), and after ${healthy} s without a crash`,
+    `${name} was killed with ${leading} leaders: every table had taken a write after ${crashed.all} s ` +
+      `(aim: at most 3), and after ${healthy.all} s without a crash`,
   );
+  run.say(`the slowest write took ${crashed.slowest} s, and ${healthy.slowest} s without a crash`);
   const elections = nodes.flatMap((node) => electionsIn(join(cluster.directory, "logs", `${node.name}.log`)));
   const byGroup = Map.groupBy(
     elections.filter(({ at }) => at >= killedAt),
     ({ group }) => group,
   );
+  const count = [...byGroup.values()].flat().length;
+  run.say(`there were ${count} elections meanwhile, ${byGroup.get(0)?.length ?? 0} of them in the control plane`);
   const delaysMs = partitions
     .filter(({ leader }) => leader === name)
     .map(({ group }) => Math.min(...(byGroup.get(group) ?? []).map(({ at }) => at - killedAt)));

@@ -108,6 +108,7 @@ export class FakeControlGroup {
       destroyGroup: never,
       proposeConfigChange: never,
       transferLeadership: never,
+      noteRequest: never,
       groups: () => [0],
       status: () => this.status(replica),
       propose: (_group, data, waiter) => {

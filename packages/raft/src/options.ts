@@ -34,6 +34,11 @@ export interface RaftOptions extends ElectionRules {
   readonly resendsEntries?: boolean;
   /** Returns whether another append of committed entries may go to a replica now. If absent, it always may. */
   readonly admitsBacklog?: ((to: ReplicaId) => boolean) | undefined;
+  /**
+   * Returns whether this replica may campaign now that its timer has ended. If not, the host calls `campaign` later. If
+   * absent, it always may.
+   */
+  readonly admitsCampaign?: (() => boolean) | undefined;
   /** The limit on appends in flight to one follower, by count and by bytes, before the leader waits for a response. */
   readonly inflightAppendsMax: number;
   readonly inflightBytesMax: number;

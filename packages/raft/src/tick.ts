@@ -46,7 +46,7 @@ function tickLeader(core: RaftCore): void {
 function tickOther(core: RaftCore): void {
   core.electionElapsed++;
   if (--core.hurryTicks === 0) {
-    maybeCampaign(core, false);
+    campaignIfAdmitted(core);
     return;
   }
   const isTime = core.electionElapsed >= core.electionTimeout || buggify("a follower campaigns before its time");
@@ -56,8 +56,14 @@ function tickOther(core: RaftCore): void {
       core.failedElections = Math.min(core.failedElections + 1, failedElectionsMax);
     }
     core.hearsOthers = false;
-    maybeCampaign(core, false);
+    campaignIfAdmitted(core);
   }
+}
+
+/** A replica that must wait forgets its leader, as a campaign would have, so that it can vote for another. */
+function campaignIfAdmitted(core: RaftCore): void {
+  if (core.options.admitsCampaign?.() === false) core.leader = noReplica;
+  else maybeCampaign(core, false);
 }
 
 /**

@@ -320,6 +320,10 @@ export function raftOptionsOf(context: HostContext, replica: ReplicaId, group: n
     const running = context.groups.get(group);
     return running !== undefined && context.catchUpWindow.admits(running, to);
   };
+  const admitsCampaign = (): boolean => {
+    const running = context.groups.get(group);
+    return running !== undefined && context.campaigns.admits(running);
+  };
   return {
     ...defaultRaftOptions,
     id: replica,
@@ -330,5 +334,6 @@ export function raftOptionsOf(context: HostContext, replica: ReplicaId, group: n
     preVote,
     checkQuorum,
     admitsBacklog,
+    admitsCampaign,
   };
 }

@@ -6,6 +6,8 @@ import type { ProgressState } from "@azimuth/raft/replication/progress.ts";
 import type { ConfigChange, ConfigState, ReplicaId, Role } from "@azimuth/raft/types.ts";
 import type { StateMachine } from "./state-machine.ts";
 
+export const controlPlaneGroup = 0;
+
 export type ProposalResult =
   /** Committed and applied; `value` is what StateMachine.apply returned. */
   | { readonly kind: "applied"; readonly index: number; readonly value: unknown }
@@ -141,6 +143,8 @@ export interface ReplicationHost {
    * happens if another voter is healthier, unless `mayBeUnstable` is set and the target is merely unstable.
    */
   transferLeadership(group: number, to: ReplicaId, mayBeUnstable?: boolean): void;
+  /** Called when a request finds no leader here. If the group waits to campaign, it moves ahead of idle ones. */
+  noteRequest(group: number): void;
   /** Returns whether Raft already has other members than the status, which shows a change only once it is durable. */
   hasUnreportedChange?(group: number): boolean;
   status(group: number): GroupStatus | undefined;

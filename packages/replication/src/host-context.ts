@@ -8,6 +8,7 @@ import type { Random } from "@azimuth/foundation/random.ts";
 import type { WireMessage } from "@azimuth/rpc/messages.ts";
 import type { Engine } from "@azimuth/storage/engine.ts";
 import type { LogStore } from "@azimuth/storage/log-store.ts";
+import type { CampaignQueue } from "./elections/campaign-queue.ts";
 import type { CatchUpWindow } from "./healing/catch-up-window.ts";
 import type { Group } from "./group.ts";
 import type { HealthMonitor } from "./health/health-monitor.ts";
@@ -60,6 +61,7 @@ export interface HostContext {
   /** Returns the free disk space above the node's reserve; undefined if it is unknown. */
   readonly spareBytes?: (() => number | undefined) | undefined;
   readonly catchUpWindow: CatchUpWindow;
+  readonly campaigns: CampaignQueue;
   readonly groups: Map<number, Group>;
   readonly counters: HostCounters;
   /** Absent if nothing is traced. */

@@ -11,6 +11,8 @@ export interface ReplicationLimits extends ElectionRules {
   /** The most by which a random election timeout is longer; by default one tick less than the timeout. */
   readonly electionJitterTicks?: number;
   readonly heartbeatTicks: number;
+  /** Campaigns in flight for each of a node's queues (campaign-queue.ts). */
+  readonly campaignsPerQueueMax: number;
   /** Ticks without work before a group goes quiet (stops ticking); 0 turns quiescence off. */
   readonly quietAfterTicks: number;
   /** Ticks that a proposal waits for its outcome after leadership was lost, before it gets `unknown`. */
@@ -67,6 +69,7 @@ export const defaultReplicationLimits: ReplicationLimits = {
   heartbeatTicks: 2,
   preVote: true,
   checkQuorum: true,
+  campaignsPerQueueMax: 32,
   quietAfterTicks: 40,
   orphanedProposalTicks: 40,
 

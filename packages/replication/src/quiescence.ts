@@ -12,9 +12,9 @@
 import type { Heartbeat } from "@azimuth/rpc/messages.ts";
 import { type Group, membersOf } from "./group.ts";
 import { quiesceBeat, type Heartbeats } from "./heartbeats.ts";
+import { controlPlaneGroup } from "./host-api.ts";
 import type { HostContext } from "./host-context.ts";
 
-const controlPlaneGroup = 0;
 const awakeGroupsPerStride = 200;
 /** With this stride, a leader's heartbeats are 80% of the election timeout of a node that skips no ticks apart. */
 const strideMax = 4;

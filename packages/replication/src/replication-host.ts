@@ -6,7 +6,7 @@
 //   append-pipeline.ts   one synced log write for all groups
 //   apply-pipeline.ts    one engine batch for all groups
 //   heartbeats.ts, quiescence.ts   cost per pair of nodes, none for idle groups
-//   failover.ts          early elections after the loss of a node
+//   elections/           early elections after the loss of a node, and their order
 //   health/              detection of a slow disk or network, after which this node leads nothing
 //   snapshot-*.ts, compaction.ts   replicas that are too far behind; logs that would grow
 //   healing/             which entries are kept for those replicas, and how fast they are sent
@@ -27,9 +27,10 @@ import type { Engine } from "@azimuth/storage/engine.ts";
 import type { LogStore } from "@azimuth/storage/log-store.ts";
 import { AppendPipeline } from "./append-pipeline.ts";
 import { ApplyPipeline } from "./apply-pipeline.ts";
+import { CampaignQueue } from "./elections/campaign-queue.ts";
 import { CatchUpWindow } from "./healing/catch-up-window.ts";
 import { Compaction } from "./compaction.ts";
-import { maybeFailOver } from "./failover.ts";
+import { maybeFailOver } from "./elections/failover.ts";
 import { Flusher } from "./flusher.ts";
 import { type Group, membersOf } from "./group.ts";
 import { bootstrapTerm, GroupLifecycle } from "./group-lifecycle.ts";
@@ -181,6 +182,9 @@ class Host implements NodeReplicationHost {
         peers: () => this.#heartbeats.recentPeers,
         probeDisk: () => this.#appends.probe(),
       });
+    const touch = (group: Group): void => this.#turn.touch(group);
+    const responsiveNodes = (): readonly number[] =>
+      this.heardNodes().filter((peer) => health?.rankOfPeer(peer) !== healthRanks.stalled);
     const context: HostContext = {
       node,
       clock,
@@ -198,12 +202,13 @@ class Host implements NodeReplicationHost {
       snapshotBytesOf: (group) => (options.bytesOf?.(group) ?? 0) + (options.declaredBytesOf?.(group) ?? 0),
       spareBytes: options.spareBytes,
       catchUpWindow: new CatchUpWindow(clock, limits.catchUpWindowBytes),
+      campaigns: new CampaignQueue({ node, clock, limits, touch, responsiveNodes }),
       groups: new Map(),
       counters: newCounters(),
       listener: options.listener,
       tracer: options.tracing && new ReplicationTracer(clock, options.tracing),
       observer: options.events && new ReplicaObserver(clock, options.events),
-      touch: (group) => this.#turn.touch(group),
+      touch,
       wake: (group) => this.#wake(group),
       membersChanged: () => this.#heartbeats.membersChanged(),
     };
@@ -378,6 +383,11 @@ class Host implements NodeReplicationHost {
         this.#context.touch(group);
       } else this.#leaderNodeLost(node, group);
     }
+  }
+
+  noteRequest(id: number): void {
+    const group = this.#open(id);
+    if (group !== undefined) this.#context.campaigns.noteRequest(group);
   }
 
   capture(at: { readonly group: number; readonly index: number }, done: (state?: CapturedState) => void): void {

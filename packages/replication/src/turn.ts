@@ -86,6 +86,7 @@ export class Turn {
     this.#context.counters.turns++;
     this.#context.catchUpWindow.beginBatch();
     for (const { from, message } of this.#inbox.splice(0)) this.#handle(from, message);
+    this.#context.campaigns.advance();
     const touched = this.#touched;
     this.#touched = [];
     for (const group of touched) group.isTouched = false;

@@ -14,6 +14,7 @@ test("a node's limits are those that were chosen", () => {
     tickMs: 50,
     electionTimeoutTicks: 10,
     heartbeatTicks: 2,
+    campaignsPerQueueMax: 32,
     quietAfterTicks: 40,
     orphanedProposalTicks: 40,
     inboxMessagesMax: 100_000,

@@ -73,6 +73,7 @@ export function createRequestHandler(deps: RequestHandlerDeps): (from: string, r
     const span = tracer.resume(trace, method === writeMethod ? "serve write" : "serve read", { partition, attempt });
     const reply: Reply = (status, body = empty, replica = 0, leads = false, waitedMs = 0) => {
       span?.end({ status });
+      if (status === "not-leader") deps.replicas()?.noteRequest(partition);
       if (deps.log.isDebugging) logResponse(deps.log, from, request, status);
       const queuedMs = Math.floor((request.queuedMs ?? 0) + waitedMs);
       deps.respond(from, { kind: "response", id: request.id, status, body, replica, leads, queuedMs });

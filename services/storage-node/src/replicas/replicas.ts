@@ -21,6 +21,8 @@ export interface Replicas {
   all(): Iterable<Partition>;
   /** Returns the replicas whose partition's id passes the test. */
   filter(test: (partition: number) => boolean): readonly Partition[];
+  /** Called when a request finds no leader here, so that the partition's election comes early. */
+  noteRequest(partition: number): void;
   /** Opens what the log store recovered. */
   openRecovered(): void;
   /** Call whenever the map changed. */
@@ -121,6 +123,10 @@ class NodeReplicas implements Replicas {
     const found: Partition[] = [];
     this.#held.partitions.forEach((partition, id) => test(id) && found.push(partition));
     return found;
+  }
+
+  noteRequest(partition: number): void {
+    this.#deps.host.noteRequest(partition);
   }
 
   reconcile(map: GroupLookup): void {

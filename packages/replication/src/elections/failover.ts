@@ -4,12 +4,13 @@
 // won before the second begins. A round can still fail: the voter with the longest log may ask before the others have
 // noticed the loss, or two candidates may split the vote. The voters therefore take a few rounds before they leave the
 // election to Raft's timeout. Unless `preVote` is off, no campaign can depose a leader that is still heard.
+// If many groups have lost their leader, a campaign may have to wait for a slot (campaign-queue.ts).
 import { probe } from "@azimuth/foundation/probe.ts";
 import type { Raft } from "@azimuth/raft/raft.ts";
 import { noReplica, type ReplicaId } from "@azimuth/raft/types.ts";
-import type { Group } from "./group.ts";
-import { nodeOfReplica } from "./host-api.ts";
-import type { HostContext } from "./host-context.ts";
+import type { Group } from "../group.ts";
+import { nodeOfReplica } from "../host-api.ts";
+import type { HostContext } from "../host-context.ts";
 
 /** The time between the campaigns of two voters, and the random delay of each. */
 const slotTicks = 1.2;
@@ -42,6 +43,8 @@ export function maybeFailOver(context: HostContext, group: Group, { lostNode, is
   const campaign = (round: number): void => {
     if (!isRunning() || group.closed || group.raft !== raft || raft.leader !== noReplica) return;
     if (!isElectionInProgress(raft, term, limits.preVote)) {
+      // The queue takes over. On a node this busy, further rounds would overlap and split the vote.
+      if (!context.campaigns.admits(group)) return;
       probe("a replica campaigned because its leader's node was gone");
       raft.campaign();
       context.touch(group);

@@ -47,10 +47,17 @@ test("kinds share the steps by priority, however many jobs each has", () => {
 test("beside busy clients the steps take half of the time, and afterwards all slots again", () => {
   const bench = new Bench();
   bench.loop("restore", 20);
-  const requests = bench.clock.every(3, () => bench.scheduler.noteRequest());
+  const requests = bench.clock.every(2, () => bench.scheduler.noteRequest());
   assert.equal(10 * bench.stepsIn(8000), 4000);
   requests.cancel();
   assert.equal(bench.stepsIn(1000), 100 * slotCount);
+});
+
+test("a few requests slow the steps only a little", () => {
+  const bench = new Bench();
+  bench.loop("restore", 20);
+  bench.clock.every(203, () => bench.scheduler.noteRequest());
+  assert.equal(Math.round(bench.stepsIn(10_000) / 100), 9 * slotCount);
 });
 
 test("a snapshot waits for no slot, and leaves fewer to the others, but at least one", () => {

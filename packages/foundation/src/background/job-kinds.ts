@@ -36,10 +36,9 @@ export type JobKind = keyof typeof limitsByKind;
 export const slotCount = 4;
 /** A step that takes longer loses its slot to a waiting one. It keeps its memory. */
 export const stepMsMax = 1000;
-/**
- * If a client's request arrives during a step, its slot then stays empty for this multiple of the step's duration. So
- * beside busy clients, all steps together take half of the time.
- */
+/** After a step, its slot stays empty for this time for each request of a client that has arrived during it. */
+export const restMsPerRequest = 20;
+/** The longest rest, as a multiple of the step's duration. With it, all steps together take half of the time. */
 export const restFactor = 2 * slotCount - 1;
 export const restMsMax = 1000;
 /** A shorter pause for a rate is put off until it has added up to this, because timers are no more precise. */

@@ -15,6 +15,7 @@ import {
   pauseMsMin,
   restFactor,
   restMsMax,
+  restMsPerRequest,
   slotCount,
   stepMsMax,
   type JobKind,
@@ -235,8 +236,9 @@ export class BackgroundScheduler {
 
   #freeSlot(slot: Slot | undefined): void {
     if (slot === undefined || !this.#slots.delete(slot)) return;
-    const restMs = Math.min(restFactor * (this.#clock.now() - slot.takenAt), restMsMax);
-    if (slot.requests === this.#requests || restMs === 0) return this.#dispatchSoon();
+    const [requests, stepMs] = [this.#requests - slot.requests, this.#clock.now() - slot.takenAt];
+    const restMs = Math.min(requests * restMsPerRequest, restFactor * stepMs, restMsMax);
+    if (restMs === 0) return this.#dispatchSoon();
     this.#restingSlots++;
     this.#clock.after(restMs, () => {
       this.#restingSlots--;

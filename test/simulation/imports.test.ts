@@ -34,7 +34,7 @@ test("routers and a node die during an import, and the table is whole", async ()
   assert.equal(Table.TableStatus, "CREATING");
   await assert.rejects(cluster.within(cluster.items(TableName)), /ResourceNotFoundException/);
   // The first router got the request and carries it out.
-  await cluster.within(world.sleep(200));
+  await cluster.within(world.sleep(60));
   world.crashRouter([...world.routers.keys()][0] as string);
   world.crashNode([...world.nodes.keys()][1] as string);
   const over = await cluster.within(cluster.imported(begun));

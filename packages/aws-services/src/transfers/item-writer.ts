@@ -34,6 +34,8 @@ export interface ItemWriterDeps {
 /** The size at which a group is written. */
 const groupItemsMax = 500;
 const groupBytes = 2 << 20;
+/** Concurrent writes share messages and syncs, but a leader that decides many items at once delays its heartbeats. */
+const writesPerPartitionMax = 4;
 const deadlineMs = 5000;
 const pauseMs = 500;
 /** How long a write is retried while its partition or an index is unavailable. */
@@ -87,17 +89,20 @@ export class ItemWriter {
     const { putByKey, items } = this.#group;
     this.#group = { putByKey: new Map(), items: 0, bytes: 0 };
     const puts = [...putByKey.values()];
-    const writes = sortedByPartition(puts, (...place) => this.#deps.follower.partitionFor(...place)).map((own) =>
-      this.#writeInOrder(own).catch((error: unknown) => void (this.#failure ??= error)),
-    );
+    const writes = sortedByPartition(puts, (...place) => this.#deps.follower.partitionFor(...place)).flatMap((own) => {
+      const batches = bulkBatches(own, ({ item }) => item.length, this.#table);
+      return Array.from({ length: writesPerPartitionMax }, () =>
+        this.#writeBatches(batches).catch((error: unknown) => void (this.#failure ??= error)),
+      );
+    });
     this.#writing = Promise.all(writes).then(() => {
       if (this.#failure === undefined) this.#deps.written(items - puts.length);
     });
   }
 
-  /** Sends one write at a time, because a leader that decides many items in one turn delays its heartbeats. */
-  async #writeInOrder(puts: readonly PutItemCommand[]): Promise<void> {
-    for (const batch of bulkBatches(puts, ({ item }) => item.length, this.#table)) {
+  /** Sends one batch at a time. Several calls share the iterator. */
+  async #writeBatches(batches: Iterable<readonly PutItemCommand[]>): Promise<void> {
+    for (const batch of batches) {
       // A partition that has split stores only its own part, and a node of version 0.8 only the first item.
       for (let from = 0; from < batch.length;) {
         const { stored = 1 } = await this.#write(mergePuts(batch.slice(from)));

@@ -4,8 +4,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createMemoryObjectStore } from "@azimuth/archive/memory-object-store.ts";
 import { StoreProblem, type ObjectStore } from "@azimuth/archive/object-store.ts";
-import { openTableAt } from "@azimuth/archive/table-at.ts";
+import { openTableAt, readerBytesMax } from "@azimuth/archive/table-at.ts";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
+import { restoreStalledMsMax } from "@azimuth/model/backup.ts";
 import { decodeItem } from "@azimuth/model/item-codec.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { WriteCommand } from "@azimuth/operations/operation.ts";
@@ -13,6 +14,7 @@ import { routerOperations } from "@azimuth/operations/registry.ts";
 import type { TransactWritePlan } from "@azimuth/operations/transact-plan.ts";
 import { archiveRange } from "@azimuth/storage/keys/archive-key.ts";
 import type { ArchiveDeps } from "../src/deps.ts";
+import { archiveRetryPauseMs } from "../src/limits.ts";
 import { Partition } from "../src/partition.ts";
 import { itemCommand } from "../src/transactions/transaction-coordinator.ts";
 import { Answer, PartitionBench, table as plainTable } from "./partition-bench.ts";
@@ -310,4 +312,66 @@ test("a restore whose last entry is rejected retries it after a pause, without r
   target.elapse();
   await follow(target);
   assert.deepEqual([target.partition.archived?.isRestored, listings], [true, 1]);
+});
+
+/** Returns a store that rejects every listing and upload while `isAway` says so. */
+function unreliable(inner: ObjectStore, isAway: () => boolean): ObjectStore {
+  const reached = (): ObjectStore => {
+    if (isAway()) throw new StoreProblem("Unavailable", "away");
+    return inner;
+  };
+  return {
+    ...inner,
+    list: (prefix) => reached().list(prefix),
+    put: async (key, content) => reached().put(key, content),
+  };
+}
+
+test("a replica that leaves before its last entry is visible ends its jobs, and frees their memory", async () => {
+  for (const leave of [
+    (bench: PartitionBench) => bench.partition.close(),
+    (bench: PartitionBench) => bench.loseLeadership(),
+  ]) {
+    const bench = await benchWith(unreliable(createMemoryObjectStore(), () => true));
+    // The host does not report the entries of a replica that it has removed or emptied meanwhile.
+    bench.partition.appliedThrough = () => {};
+    write(bench, "a", "1");
+    bench.now += 60_000;
+    await follow(bench);
+    const kinds = () => bench.deps.background.jobs().map(({ kind }) => kind);
+    assert.deepEqual(kinds(), ["change-archiving", "backup"]);
+    leave(bench);
+    await follow(bench);
+    assert.deepEqual([kinds(), bench.reads.open], [[], 0]);
+  }
+});
+
+test("the time for which a restore waits for memory counts as a stall only if no other restore advances", async () => {
+  const restored = {
+    source: plainTable.uuid,
+    sourceName: "users",
+    time: 0,
+    shownTime: 0,
+    isReady: true,
+    isDone: false,
+  };
+  for (const otherAdvances of [true, false]) {
+    const target = new PartitionBench({
+      table: { ...plainTable, uuid: "another", status: "CREATING", restored },
+      archive: depsTo(unreliable(createMemoryObjectStore(), () => true)),
+    });
+    await follow(target);
+    const other = target.deps.background.start({ kind: "restore" });
+    other.reserve(readerBytesMax, () => {});
+    target.now += archiveRetryPauseMs;
+    await follow(target);
+    target.now += restoreStalledMsMax;
+    if (otherAdvances) other.step((finish) => finish());
+    other.end();
+    await follow(target);
+    assert.equal(target.partition.archived?.restoreFailure, otherAdvances ? undefined : "away");
+    target.now += restoreStalledMsMax;
+    await follow(target);
+    assert.equal(target.partition.archived?.restoreFailure, "away");
+  }
 });

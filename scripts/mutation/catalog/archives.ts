@@ -21,8 +21,8 @@ const some: readonly Mutation[] = [
   {
     name: "read the archived index only after the items were scanned",
     file: `${archiving}/archiver.ts`,
-    from: "    return new Promise((resolve) => this.#state.whenVisible(() => resolve(read())));",
-    to: "    return new Promise<void>((resolve) => this.#state.whenVisible(resolve)).then(read);",
+    from: "        if (this.#waits.delete(end)) resolve(read());",
+    to: "        if (this.#waits.delete(end)) resolve(Promise.resolve().then(read));",
   },
   {
     name: "give each part of a transaction its own timestamp",

@@ -69,6 +69,7 @@ interface Lane {
   chargedUntil: number;
   /** The lane with the lowest pass has the next step. */
   pass: number;
+  stepsTaken: number;
   readonly reservations: Set<Waiter & { readonly bytes: number }>;
   readonly steps: Set<Waiter>;
 }
@@ -129,6 +130,11 @@ export class BackgroundScheduler {
     return lane.reservations.size === 0 && lane.bytes + bytes <= lane.limits.bytesMax;
   }
 
+  /** Returns how many slots the jobs of a kind have taken so far. */
+  stepsOf(kind: JobKind): number {
+    return this.#laneOf(kind).stepsTaken;
+  }
+
   /** Adds a job, which must `end`. It has one wait or step at a time. */
   start(options: JobOptions): Job {
     const clock = this.#clock;
@@ -177,7 +183,7 @@ export class BackgroundScheduler {
     let lane = this.#laneByKind.get(kind);
     if (lane === undefined) {
       const limits = limitsByKind[kind];
-      lane = { limits, bytes: 0, chargedUntil: 0, pass: 0, reservations: new Set(), steps: new Set() };
+      lane = { limits, bytes: 0, chargedUntil: 0, pass: 0, stepsTaken: 0, reservations: new Set(), steps: new Set() };
       this.#laneByKind.set(kind, lane);
     }
     return lane;
@@ -230,6 +236,7 @@ export class BackgroundScheduler {
 
   #takeSlot(entry: Entry): Slot {
     entry.slot = { takenAt: this.#clock.now(), requests: this.#requests };
+    entry.lane.stepsTaken++;
     this.#slots.add(entry.slot);
     return entry.slot;
   }

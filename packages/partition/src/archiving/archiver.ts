@@ -56,6 +56,8 @@ export class Archiver {
   readonly #state: ReplicaState;
   readonly #writes: WritePath;
   readonly #busy = new Set<"table" | "changes" | "items">();
+  /** The functions that end the waits of `#visible` early. */
+  readonly #waits = new Set<() => void>();
   /** The end of the backoff after a failure, in Clock.now time. */
   #backoffUntil = 0;
   readonly #backoff = new Backoff();
@@ -126,6 +128,12 @@ export class Archiver {
     if (this.#areItemsDue()) {
       this.#run("items", () => this.#asJob("backup", (job) => this.#archiveItems(deps, uuid, job)));
     }
+  }
+
+  /** Ends the waits for applied entries, which never become visible if the replica is removed or emptied. */
+  leadershipLost(): void {
+    for (const end of this.#waits) end();
+    this.#waits.clear();
   }
 
   /** Runs work as a job that lasts for this term and archiving period. */
@@ -318,7 +326,7 @@ export class Archiver {
     if (job.isOver) return;
     // This runs synchronously, because the next entry may be applied right after and would be missing from the
     // snapshot.
-    const { descriptor, time, index, snapshot, isFirst, isRecorded } = await this.#visible(() => ({
+    const captured = await this.#visible(() => ({
       descriptor: this.#state.descriptor,
       time: this.#state.changeClock.now,
       index: this.#applied(),
@@ -326,6 +334,8 @@ export class Archiver {
       isFirst: this.#state.archive.firstSnapshot !== undefined,
       isRecorded: this.#state.archive.isOpen && this.#state.streams.isRetired !== true,
     }));
+    if (captured === undefined) return;
+    const { descriptor, time, index, snapshot, isFirst, isRecorded } = captured;
     const asOfOpening = firstSnapshot && { ...firstSnapshot, writer: descriptor };
     const object: ItemsObject = { ...rangeOf(descriptor), index, time, ...asOfOpening };
     let bytes: number | undefined;
@@ -360,9 +370,15 @@ export class Archiver {
     return this.#state.readyTerm !== term || this.#deps.findTable(this.#state.descriptor.tableId) === undefined;
   }
 
-  /** Calls `read` once every applied entry is visible in the engine, and returns its result. */
-  #visible<Result>(read: () => Result): Promise<Result> {
-    return new Promise((resolve) => this.#state.whenVisible(() => resolve(read())));
+  /** Calls `read` once every applied entry is visible in the engine. Returns undefined if the term ends first. */
+  #visible<Result>(read: () => Result): Promise<Result | undefined> {
+    return new Promise((resolve) => {
+      const end = (): void => resolve(undefined);
+      this.#waits.add(end);
+      this.#state.whenVisible(() => {
+        if (this.#waits.delete(end)) resolve(read());
+      });
+    });
   }
 
   #propose(work: () => ArchiveWork): Promise<boolean> {

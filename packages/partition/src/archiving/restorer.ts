@@ -30,7 +30,7 @@ export class Restorer {
   /** The end of the backoff after a failure, in Clock.now time. */
   #backoffUntil = 0;
   /** The failed attempts of one term since the last progress. `reason` is set once they are too many. */
-  #stall: { readonly term: number; readonly since: number; damaged: number; reason?: string } | undefined;
+  #stall: { readonly term: number; since: number; damaged: number; reason?: string } | undefined;
 
   constructor(deps: PartitionDeps, state: ReplicaState, writes: WritePath, indexQueue: IndexQueue) {
     this.#deps = deps;
@@ -98,7 +98,7 @@ export class Restorer {
   /** Waits for memory, and loads items until the turn ends. Returns whether all are loaded. */
   async #loadInTurn({ store }: ArchiveDeps, { source, time, undatedAfter }: TableRestore, job: Job): Promise<boolean> {
     const { clock } = this.#deps;
-    await reserved(job, readerBytesMax);
+    await this.#reserve(job);
     if (job.isOver) return false;
     const startedAt = clock.now();
     const { archive, descriptor } = this.#state;
@@ -119,6 +119,14 @@ export class Restorer {
         this.#stall = undefined;
       }
     }
+  }
+
+  /** Waits for memory. The wait is no part of a stall if other restores have loaded items meanwhile. */
+  async #reserve(job: Job): Promise<void> {
+    const { background, clock } = this.#deps;
+    const [queuedAt, steps] = [clock.now(), background.stepsOf("restore")];
+    await reserved(job, readerBytesMax);
+    if (this.#stall !== undefined && background.stepsOf("restore") > steps) this.#stall.since += clock.now() - queuedAt;
   }
 
   /** Returns false, after a pause, if the items are not loaded. */

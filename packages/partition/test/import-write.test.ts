@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { compareBytes } from "@azimuth/foundation/bytes.ts";
+import type { IndexDefinition } from "@azimuth/model/table.ts";
 import { planPutItem, type PutItemCommand } from "@azimuth/operations/items/put-item.ts";
 import type { Outcome } from "@azimuth/operations/operation.ts";
 import { itemCommand } from "../src/transactions/transaction-coordinator.ts";
@@ -64,4 +65,17 @@ test("beside clients, an item that a transaction holds is not stored", () => {
   assert.deepEqual(write(bench, 0, besideClients), { outcome: { units: 1 }, entries: 1, items: 1 });
   const { outcome, items } = write(bench, 0, { ...besideClients, ...part, following: [] });
   assert.deepEqual([(outcome as Outcome).refused?.type, items], ["TransactionConflictException", 1]);
+});
+
+test("an unexpected exception in either kind of import is logged, and fails only that write", () => {
+  const key = { partition: [{ name: "group", type: "S" }], sort: [] };
+  const indexes = [{ indexId: 8, name: "byGroup", kind: "global", key } as unknown as IndexDefinition];
+  const following = [puts[1]!, { ...puts[2]!, item: Uint8Array.of(0, 0, 0, 0, 1) }];
+  for (const kind of [{}, besideClients]) {
+    const bench = new PartitionBench({ table: { ...filling, indexes } });
+    const sources: string[] = [];
+    Object.assign(bench.deps, { log: { ...bench.deps.log, unexpected: (source: string) => sources.push(source) } });
+    const { outcome, entries } = write(bench, 0, { ...kind, following });
+    assert.deepEqual([(outcome as Outcome).refused?.type, entries, sources], ["InternalServerError", 0, ["request"]]);
+  }
 });

@@ -1,6 +1,8 @@
 // Turns a write of an import into a task of the write path, which stores those of its items that this partition holds.
 // The partition must hold the first item.
+import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
+import { errorOutcomeOf } from "@azimuth/operations/error-outcome.ts";
 import { localIndexesOf } from "@azimuth/operations/index-entries.ts";
 import type { ImportWrite, ImportWriteOutcome } from "@azimuth/operations/transfers/import-write.ts";
 import { holds } from "@azimuth/placement/boundary.ts";
@@ -15,11 +17,12 @@ export const nothingStored: ImportWriteOutcome = { stored: 0 };
 
 /** Stores nothing once ImportTable has ended, so a late attempt cannot replace what a client has written since. */
 export function importWrite(
+  log: Logger,
   descriptor: PartitionDescriptor,
   request: WriteRequest<ImportWrite>,
   table: TableDefinition,
 ): WriteTask {
-  const all = ownItems(descriptor, request, table);
+  const all = ownItems(log, descriptor, request, table);
   return {
     ...all,
     changesSeveralItems: true,
@@ -33,6 +36,7 @@ export function importWrite(
  * limits the items' sizes, or if a transaction holds one of them.
  */
 export function importBesideClients(
+  log: Logger,
   { descriptor, locks }: ReplicaState,
   request: WriteRequest<ImportWrite>,
   table: TableDefinition,
@@ -40,7 +44,7 @@ export function importBesideClients(
   recordsChanges: () => boolean,
 ): WriteTask {
   if (localIndexesOf(table).length > 0) return single;
-  const all = ownItems(descriptor, request, table);
+  const all = ownItems(log, descriptor, request, table);
   return {
     ...all,
     decide(lookup, current) {
@@ -51,6 +55,7 @@ export function importBesideClients(
 }
 
 function ownItems(
+  log: Logger,
   descriptor: PartitionDescriptor,
   { command, epoch, requestToken, attempt }: WriteRequest<ImportWrite>,
   table: TableDefinition,
@@ -66,6 +71,12 @@ function ownItems(
     token: command.position.token,
     keys: puts.keys,
     grows: "new",
-    decide: (lookup, current) => ({ ...puts.decide(lookup, current), outcome: { stored: own.length } }),
+    decide(lookup, current) {
+      try {
+        return { ...puts.decide(lookup, current), outcome: { stored: own.length } };
+      } catch (error) {
+        return nothingToDo(errorOutcomeOf(error, log));
+      }
+    },
   };
 }

@@ -148,9 +148,11 @@ class LeaderWritePath implements WritePath {
     const { command } = request;
     if (isApplyItem(command)) return arrivingWrite(this.#state, { ...request, command }, table);
     if (isImportWrite(command)) {
-      if (command.isBesideClients !== true) return importWrite(this.#state.descriptor, { ...request, command }, table);
+      const { log } = this.#deps;
+      const imported = { ...request, command };
+      if (command.isBesideClients !== true) return importWrite(log, this.#state.descriptor, imported, table);
       const single = clientWrite(this.#deps, request, table, locks);
-      return importBesideClients(this.#state, { ...request, command }, table, single, () => this.recordsChanges);
+      return importBesideClients(log, this.#state, imported, table, single, () => this.recordsChanges);
     }
     if (!isTransactionCommand(command)) return clientWrite(this.#deps, request, table, locks);
     locks.noteUse();

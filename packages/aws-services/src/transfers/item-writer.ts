@@ -132,7 +132,9 @@ export class ItemWriter {
       const outcome: ImportWriteOutcome | undefined = result.kind === "ok" ? result.outcome : undefined;
       if (outcome !== undefined && outcome.refused === undefined && outcome.stored !== 0) return outcome;
       if (result.kind === "gone" || clock.now() > waitUntil) {
-        throw failureOf(result.kind === "ok" ? { kind: "unavailable", reason: "an index does not keep up" } : result);
+        const { type, message = "" } = outcome?.refused ?? {};
+        const reason = type === "InternalServerError" ? message : "an index does not keep up";
+        throw failureOf(result.kind === "ok" ? { kind: "unavailable", reason } : result);
       }
       await pause(clock, pauseMs);
     }

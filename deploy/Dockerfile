@@ -2,22 +2,20 @@
 # one process instead, under a host agent, so that a node can be killed and started again inside its container. So does
 # each pod of the Helm chart (deploy/kubernetes).
 #   docker build -t azimuth -f deploy/Dockerfile .
-FROM node:24-bookworm-slim AS base
+FROM node:26-bookworm-slim AS base
 WORKDIR /azimuth
 ENV NODE_ENV=production
 
 # Only the package manifests, so that a source change does not reinstall the dependencies.
 FROM base AS manifests
 COPY package.json package-lock.json ./
-COPY scripts/pinned-node scripts/pinned-node
 COPY packages packages
 COPY services services
 COPY tools tools
 RUN find packages services tools -type f ! -name package.json -delete \
   && find packages services tools -depth -type d -empty -delete
 
-# The container's own Node runs everything, so the development dependency that pins one is left out, and so are the
-# storage engine's binaries for other systems.
+# The storage engine's binaries for other systems are left out.
 FROM base AS dependencies
 COPY --from=manifests /azimuth ./
 RUN npm ci --omit=dev --ignore-scripts --no-audit --no-fund \

@@ -1,7 +1,7 @@
 // npm run check: runs the type checks, the linter, the formatters, the layer check and tidy.ts concurrently, and
-// reports the duration of each. Types are also checked against Node 18's library for the npm package, and against a
-// browser's for the two pages. The linters and formatters that npm does not install run if they are present; with
-// --no-skip a missing one is a failure. Findings are printed first, and the last line is the result.
+// reports the duration of each. Types are also checked against a browser's library for the two pages. The linters and
+// formatters that npm does not install run if they are present; with --no-skip a missing one is a failure. Findings are
+// printed first, and the last line is the result.
 import { spawn, spawnSync } from "node:child_process";
 import { globSync } from "node:fs";
 import { join } from "node:path";
@@ -26,7 +26,7 @@ const script = (name: string): Step => ({
 
 /** The compiler runs incrementally, so the next check covers only the files that an edit affects. */
 const types = (name: string, folder: string): Step => {
-  const cache = join(root, "node_modules", ".cache", `${name.replace(" ", "-")}.tsbuildinfo`);
+  const cache = join(root, "node_modules", ".cache", `${name}.tsbuildinfo`);
   return { name, command: bin("tsc"), words: ["--noEmit", "--incremental", "--tsBuildInfoFile", cache, "-p", folder] };
 };
 
@@ -69,7 +69,6 @@ const skipped = process.argv.includes("--no-skip") ? [] : optionalSteps.filter((
 
 const steps: readonly Step[] = [
   types("types", root),
-  types("node 18", join(root, "scripts", "package")),
   types("page", join(root, "services", "console")),
   types("lab", join(root, "tools", "lab")),
   { name: "lint", command: bin("oxlint"), words: ["--deny-warnings", "--quiet"] },

@@ -1,6 +1,5 @@
 // Checks that the packages in package-lock.json are really in node_modules. npm's own list of installed packages is not
-// sufficient: it also exists after an install without development dependencies, and after files were deleted. This file
-// is plain CommonJS, so that it runs on any Node.
+// sufficient: it also exists after an install without development dependencies, and after files were deleted.
 "use strict";
 const { chmodSync, existsSync, readdirSync, readFileSync, statSync } = require("node:fs");
 const { join } = require("node:path");
@@ -40,9 +39,7 @@ function fixExecuteBits(root) {
   const compilers = filesIn(join(modules, "@typescript")).map((name) =>
     join(modules, "@typescript", name, "lib", "tsc"),
   );
-  // npm does not link a command that appears after the install, as the pinned Node does without install scripts.
-  const node = join(modules, "node", "bin", "node");
-  for (const path of [node, ...commands, ...compilers]) {
+  for (const path of [...commands, ...compilers]) {
     try {
       const { mode } = statSync(path);
       if ((mode & 0o111) === 0) chmodSync(path, mode | 0o755);

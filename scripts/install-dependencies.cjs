@@ -1,7 +1,7 @@
 // Installs a checkout's dependencies that are missing or differ from the lock file. A user's npm settings (production,
 // omit, ignore-scripts) are meant for their own projects and must not leave this one half installed. Installed packages
 // are kept while npm adds the rest. A command waits for an install in progress, and completes an interrupted one. This
-// file must run on any Node that npm runs on, so it is plain CommonJS without dependencies.
+// file runs before any package is installed, so it has no dependencies.
 "use strict";
 const { accessSync, constants, existsSync } = require("node:fs");
 const { join } = require("node:path");
@@ -27,18 +27,16 @@ const npmSettings = [
 /**
  * Completes `node_modules`, or ends the process with a message.
  * @param {string} root
- * @param {{ development: boolean, needsNode?: boolean, skipsScripts?: boolean }} options
+ * @param {{ development: boolean, skipsScripts?: boolean }} options
  */
-function installDependencies(root, { development, needsNode = false, skipsScripts = false }) {
+function installDependencies(root, { development, skipsScripts = false }) {
   const missing = () => findMissing(root, { development });
-  // npm skips the pinned Node, which is optional, if it fails to install. That is retried only if it is needed.
-  const isNeeded = () => missing() !== undefined || (needsNode && !existsSync(join(root, "node_modules", "node")));
   const npm = (...words) => runNpm(root, skipsScripts ? [...words, "--ignore-scripts"] : words);
-  if (isNeeded()) {
+  if (missing() !== undefined) {
     requireWritable(root);
     withInstallLock(root, say, () => {
       // The command that held the lock may have installed them.
-      if (isNeeded()) installMissing(root, npm, missing);
+      if (missing() !== undefined) installMissing(root, npm, missing);
     });
   }
   fixExecuteBits(root);
@@ -66,7 +64,7 @@ function runNpm(root, words) {
   const stdio = ["inherit", 2, 2];
   const result = npm
     ? spawnSync(process.execPath, [npm, ...args], { cwd: root, stdio })
-    : spawnSync("npm", args, { cwd: root, stdio, shell: process.platform === "win32" });
+    : spawnSync(["npm", ...args].join(" "), { cwd: root, stdio, shell: true });
   return result.status === 0;
 }
 
@@ -80,4 +78,4 @@ function fail(message) {
   process.exit(1);
 }
 
-module.exports = { fail, installDependencies, say };
+module.exports = { installDependencies };

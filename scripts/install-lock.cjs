@@ -1,7 +1,6 @@
 // A lock that serializes installs in a checkout, because two npm processes that write to one node_modules corrupt it.
 // The lock is a file with its holder's pid. If the holder has died, the next command removes the file. That removal is
-// itself exclusive, or a slower command would remove the new lock of a faster one. This file is plain CommonJS, so that
-// it runs on any Node.
+// itself exclusive, or a slower command would remove the new lock of a faster one.
 "use strict";
 const { existsSync, mkdirSync, readFileSync, rmdirSync, statSync, unlinkSync, writeFileSync } = require("node:fs");
 const { join } = require("node:path");

@@ -1,12 +1,11 @@
-// Runs a TypeScript script on the pinned Node (npm package `node`), whatever Node started npm.
+// Runs a TypeScript script of a checkout, after checking the version of Node and installing missing dependencies.
 "use strict";
 const { join } = require("node:path");
 const { spawn } = require("node:child_process");
-// This installs missing dependencies.
-const { node } = require("./prepare.cjs");
+require("./prepare.cjs");
 
 const modules = join(__dirname, "..", "node_modules");
-const child = spawn(node, ["--disable-warning=ExperimentalWarning", ...process.argv.slice(2)], {
+const child = spawn(process.execPath, ["--disable-warning=ExperimentalWarning", ...process.argv.slice(2)], {
   stdio: "inherit",
   env: { NODE_COMPILE_CACHE: join(modules, ".cache", "azimuth"), ...process.env },
 });

@@ -185,9 +185,7 @@ function runMany(
     () =>
       new Promise<void>((resolve, reject) => {
         const script = process.argv[1] as string;
-        // Node 22 before 22.18 strips types only when told to.
-        const options = ["--disable-warning=ExperimentalWarning", "--experimental-strip-types"];
-        const args = [...options, script, "--worker", ...(digests ? ["--digest"] : [])];
+        const args = ["--disable-warning=ExperimentalWarning", script, "--worker", ...(digests ? ["--digest"] : [])];
         const child = spawn(node, args, { stdio: ["pipe", "pipe", "inherit"] });
         let rest = "";
         let current: Job | undefined;

@@ -59,7 +59,7 @@ jobs:
         # The rolling upgrade installs an earlier commit.
         with: { fetch-depth: 0 }
       - uses: actions/setup-node@v6
-        with: { node-version: 24, cache: npm }
+        with: { node-version: 26, cache: npm }
       - run: npm ci
       - if: matrix.package
         run: node scripts/run.cjs test/platforms/try.ts

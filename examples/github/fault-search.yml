@@ -20,7 +20,7 @@ jobs:
         # --since needs the commit at which the branch began.
         with: { fetch-depth: 0 }
       - uses: actions/setup-node@v6
-        with: { node-version: 24, cache: npm }
+        with: { node-version: 26, cache: npm }
       - run: npm ci
       # Install here whatever else your tests need, such as Python's packages.
 

@@ -1,5 +1,5 @@
 # The shop as an ordinary image, which knows nothing of Azimuth. compose.yaml builds it.
-FROM node:24-bookworm-slim
+FROM node:26-bookworm-slim
 WORKDIR /shop
 RUN npm install --no-audit --no-fund @aws-sdk/client-dynamodb@3.1156.0
 COPY *.mjs ./

@@ -44,7 +44,6 @@ export const areas: Readonly<Record<AreaName, Area>> = {
       "package.json",
       "package-lock.json",
       ".npmrc",
-      "scripts/pinned-node",
       "scripts/find-sources.cjs",
     ],
     tests: [

@@ -1,7 +1,6 @@
-// Builds the npm package: dist/ with the command, the processes and `startCluster` as plain JavaScript for Node 18 and
-// newer. npm runs this script as `prepare`, when the package is packed or installed from a git URL. It then runs on the
-// user's Node, so it is not written in TypeScript. An ordinary `npm install` in a checkout does not need dist/ and
-// skips the build.
+// Builds the npm package: dist/ with the command, the processes and `startCluster` as plain JavaScript, because Node
+// runs no TypeScript under node_modules. npm runs this script as `prepare`, when the package is packed or installed from
+// a git URL. An ordinary `npm install` in a checkout does not need dist/ and skips the build.
 //   node scripts/package/build.mjs
 //
 // Pure JavaScript libraries are bundled, with their licences in dist/licences.txt. The package therefore depends only
@@ -60,23 +59,9 @@ const unexported = [
 /** The modules that are not bundled: native ones, and one that msgpackr loads only if it is installed. */
 const external = ["rocksdb-native", "@koromix/*", "msgpackr-extract"];
 
-/** Definitions that an ESM bundle lacks on Node 18: `require`, and the module's directory. */
+/** The definition of `require`, which the CommonJS libraries in an ESM bundle need. */
 const banner = `import { createRequire as requireFrom } from "node:module";
-import { fileURLToPath as pathOfUrl } from "node:url";
-const require = requireFrom(import.meta.url);
-const moduleFolder = pathOfUrl(new URL(".", import.meta.url));`;
-
-/** Polyfills for the built-in modules that have gained functions since Node 18. */
-const olderBuiltins = {
-  name: "older-builtins",
-  setup(build) {
-    build.onResolve({ filter: /^node:(crypto|util|zlib)$/ }, ({ path, importer }) =>
-      importer.includes("node_modules") || importer.startsWith(join(root, "scripts"))
-        ? { path, external: true }
-        : { path: join(root, "scripts", "package", `older-${path.slice("node:".length)}.mjs`) },
-    );
-  },
-};
+const require = requireFrom(import.meta.url);`;
 
 /** Large libraries that are loaded on first use. Each is a file of its own, which the programs and the script share. */
 const separate = ["@aws-sdk/client-s3", "iconv-lite", "ion-js", "koffi", "yaml"];
@@ -109,6 +94,7 @@ const cachedCluster = {
 };
 
 if (isPlainInstall()) process.exit(0);
+from("../../packages/cli/bin/require-node.cjs").requireNode();
 // `npm pack` does not install the build's tools. They need no install script, and one of those would start this build.
 from("../install-dependencies.cjs").installDependencies(root, { development: true, skipsScripts: true });
 await buildPackage(from("esbuild"));
@@ -126,7 +112,7 @@ async function buildPackage(esbuild) {
     absWorkingDir: root,
     bundle: true,
     platform: "node",
-    target: "node18",
+    target: "node26",
     outdir: lib,
     metafile: true,
     legalComments: "none",
@@ -138,7 +124,7 @@ async function buildPackage(esbuild) {
     entryNames: "embedded-[hash]",
     format: "cjs",
     external,
-    plugins: [olderBuiltins, separateLibraries],
+    plugins: [separateLibraries],
     supported: { "dynamic-import": false },
     // Without comments the script is ASCII, which V8 keeps in one byte per character.
     minifyWhitespace: true,
@@ -168,29 +154,20 @@ async function buildPackage(esbuild) {
       chunkNames: "shared-[hash]",
       external,
       banner: { js: banner },
-      define: { "import.meta.dirname": "moduleFolder", EMBEDDED_SCRIPT: scriptName },
-      plugins: [olderBuiltins, separateLibraries, cachedCluster],
+      define: { EMBEDDED_SCRIPT: scriptName },
+      plugins: [separateLibraries, cachedCluster],
     }),
     // The library runs in a test's process, so it is one self-contained file that uses only Node's modules.
     esbuild.build({
       ...common,
       ...libraryEntries("esm"),
       banner: { js: banner },
-      plugins: [olderBuiltins],
-      define: { "import.meta.dirname": "moduleFolder" },
     }),
     esbuild.build({
       ...common,
       ...libraryEntries("cjs"),
       outExtension: { ".js": ".cjs" },
-      plugins: [olderBuiltins],
       define: { "import.meta.dirname": "__dirname", "import.meta.url": "__filename" },
-    }),
-    esbuild.build({
-      ...common,
-      entryPoints: { "older-language": "scripts/package/older-language.cjs" },
-      format: "cjs",
-      outExtension: { ".js": ".cjs" },
     }),
   ]);
   writeTypes();
@@ -215,9 +192,9 @@ async function writeLab(esbuild) {
   const entryPoints = [join(root, "tools", "lab", "src", "build", "build-lab.ts")];
   const external = ["esbuild", "yaml"];
   const define = { "import.meta.dirname": "__dirname" };
-  await esbuild.build({ entryPoints, outfile, bundle: true, platform: "node", target: "node18", external, define });
+  await esbuild.build({ entryPoints, outfile, bundle: true, platform: "node", target: "node26", external, define });
   const { buildLab, buildGrader } = from(outfile);
-  const [{ files, inputs }, grader] = await Promise.all([buildLab(root), buildGrader(root, olderBuiltins)]);
+  const [{ files, inputs }, grader] = await Promise.all([buildLab(root), buildGrader(root)]);
   writeFileSync(join(lib, "grade-hand-in.js"), grader.text);
   rmSync(outfile);
   mkdirSync(join(target, "lab"));

@@ -1,6 +1,6 @@
 // Tests the npm package end to end. It packs the package, installs it in empty folders from the tarball and from this
-// clone's git URL, and uses the command and `startCluster` there, also on the oldest supported Node and npm. The last
-// line is `N passed, N failed`. Uncommitted changes are in the tarball but not in the clone.
+// clone's git URL, and uses the command and `startCluster` there, with the npm of Node 26 and the newest one. The
+// last line is `N passed, N failed`. Uncommitted changes are in the tarball but not in the clone.
 //   node scripts/run.cjs scripts/package/try.ts
 import assert from "node:assert/strict";
 import {
@@ -24,8 +24,7 @@ import { root } from "../source-files.ts";
 import { TrialSteps } from "../trial-steps.ts";
 import { runAsUser } from "../user-environment.ts";
 
-const oldestNode = "18.20.8";
-const [oldestNpm, newestNpm] = ["9.9.4", "12.2.3"];
+const [oldestNpm, newestNpm] = ["11.21.3", "12.2.3"];
 /**
  * The size that docs/install.md states. The services are in the package twice: as programs, and as the script of the
  * single-process cluster.
@@ -58,62 +57,55 @@ const runners = {
       const suite = require("./suite.cjs");`,
   },
 } as const;
-const runnerPackages = ["vitest@4.1.12", "jest@30.5.2"];
+const runnerPackages = ["vitest@5.1.2", "jest@30.5.2"];
 
 const home = mkdtempSync(join(tmpdir(), "azimuth-package-"));
 const steps = new TrialSteps();
 const check = steps.check.bind(steps);
 
-interface Place {
-  readonly folder: string;
-  /** The Node binary to use in that folder. */
-  readonly node: string;
-}
-
 try {
   await check(`npm ${oldestNpm} and ${newestNpm} install, to be used with it`, () =>
     Promise.all([oldestNpm, newestNpm].map(installNpm)),
   );
-  const current = placeFor("git", process.execPath);
+  const fromGit = makeProject("git");
   // This takes longest, because npm installs all build dependencies.
-  const cloned = check("the clone installs by its git URL in an empty folder", () => installClone(current));
-  const [tarball, oldNode] = await Promise.all([
-    check("it packs what it needs and nothing else", pack),
-    check(`Node ${oldestNode} installs, to be used with it`, installOldNode),
-  ]);
-  const old = placeFor("tarball", oldNode ?? "no-old-node");
+  const cloned = check("the clone installs by its git URL in an empty folder", () => installClone(fromGit));
+  const tarball = await check("it packs what it needs and nothing else", pack);
+  const fromTarball = makeProject("tarball");
   await check("the tarball installs as the manual says, and again with npm ci", () =>
-    installTarball(old, tarball ?? "not-packed.tgz"),
+    installTarball(fromTarball, tarball ?? "not-packed.tgz"),
   );
   await cloned;
-  const places = [
-    [old, `tarball, Node ${oldestNode}`],
-    [current, `git URL, Node ${process.versions.node}`],
+  const projects = [
+    [fromTarball, "tarball"],
+    [fromGit, "git URL"],
   ] as const;
-  for (const [place, name] of places) {
-    await check(`${name}: the command starts, breaks, heals, stops and deletes a cluster`, () => useCommand(place));
-    await check(`${name}: startCluster gives a test a cluster that ends with it`, () => useLibrary(place));
-    await check(`${name}: explore finds a double count`, () => useExplore(place));
+  for (const [folder, name] of projects) {
+    await check(`${name}: the command starts, breaks, heals, stops and deletes a cluster`, () => useCommand(folder));
+    await check(`${name}: startCluster gives a test a cluster that ends with it`, () => useLibrary(folder));
+    await check(`${name}: explore finds a double count`, () => useExplore(folder));
   }
-  await check("an experiment has the same figures on both versions of Node", async () =>
-    assert.equal(await simulate(old), await simulate(current)),
+  await check("an experiment has the same figures in both installations", async () =>
+    assert.equal(await simulate(fromTarball), await simulate(fromGit)),
   );
-  await check("a script in TypeScript has the same figures on both versions of Node", async () =>
-    assert.equal(await simulateScript(old), await simulateScript(current)),
+  await check("a script in TypeScript has the same figures in both installations", async () =>
+    assert.equal(await simulateScript(fromTarball), await simulateScript(fromGit)),
   );
-  await check("an exercise's starter fails its check, and its solution passes", () => useExercise(old));
+  await check("an exercise's starter fails its check, and its solution passes", () => useExercise(fromTarball));
   await Promise.all([
-    check(`node:test on Node ${oldestNode} runs tests with the helpers`, () => useRunner(old, runners["node:test"])),
-    check("Vitest runs tests with the helpers", () => useRunner(current, runners.Vitest)),
-    check("Jest runs tests with the helpers", () => useRunner(current, runners.Jest)),
+    check("node:test runs tests with the helpers", () => useRunner(fromTarball, runners["node:test"])),
+    check("Vitest runs tests with the helpers", () => useRunner(fromGit, runners.Vitest)),
+    check("Jest runs tests with the helpers", () => useRunner(fromGit, runners.Jest)),
   ]);
   for (const [name, project] of Object.entries(hookProjects)) {
     await check(`${name} respects a setup file, the suite's hooks and concurrent tests`, () =>
-      useHooks(name === "node:test" ? old : current, project),
+      useHooks(name === "node:test" ? fromTarball : fromGit, project),
     );
   }
-  await check("the example of the helpers passes, and serve --in-memory needs no native module", () => useMemory(old));
-  await check("its types compile strictly and on their own, for import and for require", () => compile(old));
+  await check("the example of the helpers passes, and serve --in-memory needs no native module", () =>
+    useMemory(fromTarball),
+  );
+  await check("its types compile strictly and on their own, for import and for require", () => compile(fromTarball));
 } finally {
   rmSync(home, { recursive: true, force: true });
 }
@@ -121,23 +113,23 @@ steps.finish();
 // Processes left over from a failed step must not keep the script alive.
 process.exit();
 
-/** Runs a command in `folder` as a user would, with the given `node` on the path, and returns its output. */
-async function run(folder: string, node: string, ...command: string[]): Promise<string> {
-  const env = { PATH: [dirname(node), process.env["PATH"]].join(delimiter) };
+/** Runs a command in `folder` as a user would, with this Node first on the path, and returns its output. */
+async function run(folder: string, ...command: string[]): Promise<string> {
+  const env = { PATH: [dirname(process.execPath), process.env["PATH"]].join(delimiter) };
   return (await runAsUser(folder, command, { env })).output;
 }
 
 /** Returns the CSV file of a built-in experiment. */
-async function simulate({ folder, node }: Place): Promise<string> {
-  await run(folder, node, "node_modules/.bin/azimuth", "simulate", "failover", "--repeat", "1");
+async function simulate(folder: string): Promise<string> {
+  await run(folder, "node_modules/.bin/azimuth", "simulate", "failover", "--repeat", "1");
   return readFileSync(join(folder, "drill-reports", "failover.csv"), "utf8");
 }
 
 /** Returns the actions of a copied built-in script. Its folder has no SDK, so it gets that of the package. */
-async function simulateScript({ folder, node }: Place): Promise<string> {
+async function simulateScript(folder: string): Promise<string> {
   const own = mkdtempSync(join(home, "script-"));
   const azimuth = join(folder, "node_modules", ".bin", "azimuth");
-  await run(own, node, azimuth, "simulate", "contention", "--copy");
+  await run(own, azimuth, "simulate", "contention", "--copy");
   writeFileSync(
     join(own, "short.ts"),
     `import type { ScriptClient } from "azimuth-db";
@@ -147,22 +139,22 @@ export default client as ScriptClient;`,
   );
   const load = { script: "short.ts", rate: 20, params: { shards: 2 } };
   writeFileSync(join(own, "short.yaml"), JSON.stringify({ name: "short", load, steady: "2s", recovery: "0s" }));
-  await run(own, node, azimuth, "simulate", "short.yaml", "--repeat", "1", "--requests");
+  await run(own, azimuth, "simulate", "short.yaml", "--repeat", "1", "--requests");
   const actions = readFileSync(join(own, "drill-reports", "short.requests.csv"), "utf8");
   assert.match(actions, /,true,1,TransactWriteItems,/);
   return actions;
 }
 
 async function installNpm(version: string): Promise<void> {
-  await install(placeFor(`npm-${version}`, process.execPath).folder, `npm@${version}`);
+  await install(makeProject(`npm-${version}`), `npm@${version}`);
 }
 
 function npm(version: string, folder: string, ...words: string[]): Promise<string> {
   const script = join(home, `npm-${version}`, "node_modules", "npm", "bin", "npm-cli.js");
-  return run(folder, process.execPath, "node", script, "--no-audit", "--no-fund", ...words);
+  return run(folder, "node", script, "--no-audit", "--no-fund", ...words);
 }
 
-async function installClone({ folder }: Place): Promise<void> {
+async function installClone(folder: string): Promise<void> {
   const setting = /`(allow-git=\w+)`/.exec(readFileSync(join(root, "docs/install.md"), "utf8"))?.[1];
   writeFileSync(join(folder, ".npmrc"), `${setting}\n`);
   await npm(newestNpm, folder, "install", `git+file://${root}`, ...runnerPackages);
@@ -179,9 +171,9 @@ async function pack(): Promise<string> {
     },
   ];
   const paths = packed.files.map(({ path }) => path);
-  const hooks = await run(join(root, "tools", "harness"), process.execPath, "git", "ls-files", "hooks");
-  const exercises = await run(root, process.execPath, "git", "ls-files", "exercises");
-  const manual = await run(root, process.execPath, "git", "ls-files", "docs", ":!docs/internals", ":!*.png", ":!*.gif");
+  const hooks = await run(join(root, "tools", "harness"), "git", "ls-files", "hooks");
+  const exercises = await run(root, "git", "ls-files", "exercises");
+  const manual = await run(root, "git", "ls-files", "docs", ":!docs/internals", ":!*.png", ":!*.gif");
   const own = [
     ...exercises.trim().split("\n"),
     ...manual.trim().split("\n"),
@@ -190,6 +182,7 @@ async function pack(): Promise<string> {
     "package.json",
     "azimuth.schema.json",
     "packages/cli/bin/azimuth.js",
+    "packages/cli/bin/require-node.cjs",
     "proto/azimuth.proto",
     "drill.schema.json",
     "docker-compose.yml",
@@ -213,9 +206,9 @@ async function pack(): Promise<string> {
 }
 
 /** Installs in one project and runs `npm ci` in a copy of its files, as a job in continuous integration does. */
-async function installTarball({ folder }: Place, tarball: string): Promise<void> {
+async function installTarball(folder: string, tarball: string): Promise<void> {
   const words = /^npm (install .*)$/m.exec(readFileSync(join(root, "docs/install.md"), "utf8"))?.[1]?.split(" ") ?? [];
-  const first = placeFor("first-install", process.execPath).folder;
+  const first = makeProject("first-install");
   copyFileSync(tarball, join(first, basename(tarball)));
   await npm(oldestNpm, first, ...words);
   for (const name of ["package.json", "package-lock.json", basename(tarball)]) {
@@ -225,31 +218,20 @@ async function installTarball({ folder }: Place, tarball: string): Promise<void>
   await npm(newestNpm, folder, "ci");
 }
 
-async function installOldNode(): Promise<string> {
-  const folder = join(home, "old-node");
-  mkdirSync(folder);
-  // An install script provides the binary, and npm runs such scripts only if they are allowed.
-  writeFileSync(join(folder, "package.json"), '{ "private": true, "allowScripts": { "node": true } }\n');
-  await install(folder, `node@${oldestNode}`);
-  const node = join(folder, "node_modules", "node", "bin", "node");
-  assert.equal((await run(folder, node, "node", "--version")).trim(), `v${oldestNode}`);
-  return node;
-}
-
-function placeFor(name: string, node: string): Place {
+function makeProject(name: string): string {
   const folder = join(home, name);
   mkdirSync(folder);
   writeFileSync(join(folder, "package.json"), '{ "private": true }\n');
-  return { folder, node };
+  return folder;
 }
 
 async function install(folder: string, ...what: readonly string[]): Promise<void> {
-  await run(folder, process.execPath, "npm", "install", "--no-audit", "--no-fund", ...what);
+  await run(folder, "npm", "install", "--no-audit", "--no-fund", ...what);
 }
 
-async function useCommand({ folder, node }: Place): Promise<void> {
+async function useCommand(folder: string): Promise<void> {
   const command = join("node_modules", ".bin", "azimuth");
-  const azimuth = (...words: string[]): Promise<string> => run(folder, node, command, ...words);
+  const azimuth = (...words: string[]): Promise<string> => run(folder, command, ...words);
   const { ports, release } = await choosePorts({
     endpoint: undefined,
     console: undefined,
@@ -299,26 +281,26 @@ async function putAndGet(client: DynamoDBClient): Promise<unknown> {
 }
 
 /** Runs the example of docs/guides/package.md, and a test that dies without stopping its cluster. */
-async function useLibrary({ folder, node }: Place): Promise<void> {
+async function useLibrary(folder: string): Promise<void> {
   const page = readFileSync(join(root, "docs/guides/package.md"), "utf8");
   const example = /^```js\n([^`]*startCluster[^`]*)^```$/m.exec(page)?.[1];
   assert.ok(example !== undefined, "docs/guides/package.md no longer shows startCluster");
   // Node resolves the SDK's dependencies relative to the link's target.
   symlinkSync(join(root, "node_modules", "@aws-sdk"), join(folder, "node_modules", "@aws-sdk"), "dir");
   writeFileSync(join(folder, "example.test.mjs"), example);
-  assert.match(await run(folder, node, "node", "--test", "example.test.mjs"), /^. pass 1$/m);
+  assert.match(await run(folder, "node", "--test", "example.test.mjs"), /^. pass 1$/m);
 
   const abandoningTest = `require("azimuth-db").startCluster().then(({ directory }) => {
     require("node:fs").writeFileSync("directory", directory);
     process.kill(process.pid, "SIGKILL");
   });`;
-  await assert.rejects(run(folder, node, "node", "--eval", abandoningTest), /ended with SIGKILL/);
+  await assert.rejects(run(folder, "node", "--eval", abandoningTest), /ended with SIGKILL/);
   const directory = readFileSync(join(folder, "directory"), "utf8");
   await until(`${directory} is deleted`, () => !existsSync(directory));
 }
 
 /** The program calls the endpoint without an SDK, and repeats its request if the connection breaks. */
-async function useExplore({ folder, node }: Place): Promise<void> {
+async function useExplore(folder: string): Promise<void> {
   const table = {
     TableName: "Visits",
     BillingMode: "PAY_PER_REQUEST",
@@ -345,13 +327,13 @@ process.exit(0);
   const search = `require("azimuth-db")
     .explore({ command: "node visit.mjs", setup: "node visit.mjs setup", faults: ["lost-response"] })
     .then((report) => console.log(report.error ?? report.findings[0].items[0].found));`;
-  assert.match(await run(folder, node, "node", "--eval", search), /\{id: "home", n: 2\}/);
+  assert.match(await run(folder, "node", "--eval", search), /\{id: "home", n: 2\}/);
 }
 
 /** The programs use the SDK that `useLibrary` has linked. */
-async function useExercise({ folder, node }: Place): Promise<void> {
+async function useExercise(folder: string): Promise<void> {
   const exercise = (...words: string[]): Promise<string> =>
-    run(folder, node, join("node_modules", ".bin", "azimuth"), "exercise", ...words);
+    run(folder, join("node_modules", ".bin", "azimuth"), "exercise", ...words);
   assert.match(await exercise("list"), /^bulk-import +Store every row/m);
   await exercise("new", "bulk-import", "--language", "javascript");
   await assert.rejects(exercise("check", "bulk-import"), /ended with 1:[^]*Faults: partial-batch/);
@@ -361,7 +343,7 @@ async function useExercise({ folder, node }: Place): Promise<void> {
   assert.match(readFileSync(join(folder, "exercise-reports", "bulk-import.xml"), "utf8"), /tests="3" failures="0"/);
 }
 
-async function useRunner({ folder, node }: Place, runner: (typeof runners)[keyof typeof runners]): Promise<void> {
+async function useRunner(folder: string, runner: (typeof runners)[keyof typeof runners]): Promise<void> {
   const {
     command: [command, ...words],
     file,
@@ -370,13 +352,13 @@ async function useRunner({ folder, node }: Place, runner: (typeof runners)[keyof
   } = runner;
   copyFileSync(join(root, "test", "runners", "suite.cjs"), join(folder, "suite.cjs"));
   writeFileSync(join(folder, file), `${source}\nsuite.declareTests({ describe, test, beforeAll }, useAzimuth);\n`);
-  const failure = await run(folder, node, command, ...words, file).catch(({ message }: Error) => message);
+  const failure = await run(folder, command, ...words, file).catch(({ message }: Error) => message);
   const output = withoutColours(failure);
   assert.match(output, summary);
   assert.match(output, /Fault search found a problem[^]*lost-response[^]*npx azimuth explore --replay/);
 }
 
-async function useHooks({ folder, node }: Place, project: (typeof hookProjects)[keyof typeof runners]): Promise<void> {
+async function useHooks(folder: string, project: (typeof hookProjects)[keyof typeof runners]): Promise<void> {
   const {
     command: [command, ...words],
     files,
@@ -384,20 +366,20 @@ async function useHooks({ folder, node }: Place, project: (typeof hookProjects)[
   } = project;
   copyFileSync(join(root, "test", "runners", "hooks.cjs"), join(folder, "hooks.cjs"));
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
-  assert.match(withoutColours(await run(folder, node, command, ...words)), summary);
+  assert.match(withoutColours(await run(folder, command, ...words)), summary);
 }
 
 /** Runs the example of the helpers in docs/guides/package.md, and the launcher, after removing RocksDB. */
-async function useMemory({ folder, node }: Place): Promise<void> {
+async function useMemory(folder: string): Promise<void> {
   rmSync(join(folder, "node_modules", "rocksdb-native"), { recursive: true });
   const page = readFileSync(join(root, "docs/guides/package.md"), "utf8");
   writeFileSync(join(folder, "helpers.test.mjs"), /^```js\n([^`]*useAzimuth[^`]*)^```$/m.exec(page)?.[1] ?? "");
-  assert.match(await run(folder, node, "node", "--test", "helpers.test.mjs"), /^. pass 2$/m);
-  const line = await run(folder, node, "sh", "-c", ": | node_modules/.bin/azimuth serve --port 0 --in-memory");
+  assert.match(await run(folder, "node", "--test", "helpers.test.mjs"), /^. pass 2$/m);
+  const line = await run(folder, "sh", "-c", ": | node_modules/.bin/azimuth serve --port 0 --in-memory");
   assert.match((JSON.parse(line) as { readonly endpoint: string }).endpoint, /^http:/);
 }
 
-async function compile({ folder, node }: Place): Promise<void> {
+async function compile(folder: string): Promise<void> {
   const body = `export async function use(): Promise<string> {
   await using cluster: Cluster = await startCluster({ nodesPerZone: 1 });
   await cluster.kill("az-1");
@@ -432,5 +414,5 @@ ${body}`,
   );
   const compilerOptions = { strict: true, noEmit: true, target: "es2022", module: "nodenext", types: [] };
   writeFileSync(join(folder, "tsconfig.json"), JSON.stringify({ compilerOptions, files: ["esm.mts", "cjs.cts"] }));
-  await run(folder, node, "node", join(root, "node_modules", "typescript", "bin", "tsc"), "-p", ".");
+  await run(folder, "node", join(root, "node_modules", "typescript", "bin", "tsc"), "-p", ".");
 }

@@ -1,39 +1,15 @@
 // Tests that the next command repairs a checkout that npm's settings or an accident left incomplete. It runs the real
-// npm, offline, on a small project whose `node` package is a stand-in for the pinned Node.
+// npm, offline, on a small project.
 import assert from "node:assert/strict";
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import {
-  chmodSync,
-  cpSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from "node:fs";
-import { createRequire } from "node:module";
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test, type TestContext } from "node:test";
 import { root } from "../source-files.ts";
 
-interface PinnedNode {
-  findNode(
-    root: string,
-    say: (sentence: string) => void,
-    own: { readonly path: string; readonly version: string },
-  ): { readonly node?: string; readonly problem?: string };
-}
-
-const { findNode } = createRequire(import.meta.url)("../pinned-node.cjs") as PinnedNode;
 const posixOnly = { skip: process.platform === "win32" ? "the stand-ins are shell scripts" : false };
-const installer = `const fs = require("node:fs");
-fs.mkdirSync("bin", { recursive: true });
-fs.writeFileSync("bin/node", "#!/bin/sh\\necho v24.0.0\\n", { mode: 0o755 });
-`;
 
 function npm(cwd: string, ...words: string[]): void {
   const { status, stderr } = spawnSync("npm", [...words, "--offline"], { cwd, encoding: "utf8" });
@@ -45,18 +21,17 @@ function writePackage(folder: string, content: object): void {
   writeFileSync(join(folder, "package.json"), JSON.stringify({ version: "1.0.0", ...content }));
 }
 
-/** Creates a project with one dependency and two development dependencies. */
+/** Creates a project with one dependency and one development dependency. */
 function createCheckout(context: TestContext): string {
   const folder = mkdtempSync(join(tmpdir(), "azimuth-checkout-"));
   context.after(() => rmSync(folder, { recursive: true, force: true }));
   cpSync(join(root, "scripts"), join(folder, "scripts"), { recursive: true, filter: (path) => !path.endsWith(".ts") });
+  cpSync(join(root, "packages/cli/bin"), join(folder, "packages/cli/bin"), { recursive: true });
   for (const name of ["product", "tool"]) writePackage(join(folder, "vendor", name), { name });
-  writePackage(join(folder, "vendor", "node"), { name: "node", bin: { node: "bin/node" } });
-  writeFileSync(join(folder, "vendor", "node", "installArchSpecificPackage.js"), installer);
   writePackage(folder, {
     name: "checkout",
     dependencies: { product: "file:vendor/product" },
-    devDependencies: { tool: "file:vendor/tool", node: "file:vendor/node" },
+    devDependencies: { tool: "file:vendor/tool" },
   });
   npm(folder, "install", "--package-lock-only");
   return folder;
@@ -77,7 +52,6 @@ test("npm's production and ignore-scripts settings do not leave a checkout half 
   const settings = { NODE_ENV: "production", npm_config_omit: "dev", npm_config_ignore_scripts: "true" };
   prepare(folder, settings);
   assert.ok(existsSync(join(folder, "node_modules", "tool", "package.json")));
-  for (const path of ["node/bin/node", ".bin/node"]) assert.ok(existsSync(join(folder, "node_modules", path)), path);
   assert.equal(prepare(folder, settings), "", "the second time there is nothing to do");
 });
 
@@ -114,16 +88,12 @@ test(
 test("deleted packages and lost execute bits are restored", posixOnly, (context) => {
   const folder = createCheckout(context);
   prepare(folder);
-  const node = join(folder, "node_modules", "node", "bin", "node");
   rmSync(join(folder, "node_modules", "product"), { recursive: true });
   mkdirSync(join(folder, "node_modules", ".bin"), { recursive: true });
   writeFileSync(join(folder, "node_modules", ".bin", "tool"), "#!/bin/sh\n", { mode: 0o644 });
-  chmodSync(node, 0o644);
-  rmSync(join(folder, "node_modules", ".bin", "node"));
   prepare(folder);
   assert.ok(existsSync(join(folder, "node_modules", "product", "package.json")));
-  for (const path of [node, join(folder, "node_modules", ".bin", "tool")])
-    assert.equal(statSync(path).mode & 0o111, 0o111);
+  assert.equal(statSync(join(folder, "node_modules", ".bin", "tool")).mode & 0o111, 0o111);
 });
 
 test("a command waits for an install in progress, and completes it", posixOnly, async (context) => {
@@ -173,28 +143,22 @@ test(
   },
 );
 
-test(
-  "a pinned Node that does not run here is explained, unless the current one is new enough",
-  posixOnly,
-  (context) => {
-    const folder = mkdtempSync(join(tmpdir(), "azimuth-node-"));
-    context.after(() => rmSync(folder, { recursive: true, force: true }));
-    const bin = join(folder, "node_modules", "node", "bin");
-    mkdirSync(bin, { recursive: true });
-    const find = (script: string, version: string) => {
-      writeFileSync(join(bin, "node"), script, { mode: 0o755 });
-      return findNode(folder, () => assert.fail("an installation would not help"), { path: "/own", version });
-    };
-    const oldLibrary = `#!/bin/sh
-echo "node: /lib/x86_64-linux-gnu/libc.so.6: version \\\`GLIBC_2.28' not found (required by node)" >&2
-exit 1
-`;
-    assert.match(
-      find(oldLibrary, "18.1.0").problem ?? "",
-      /^Node 24 is needed and this is 18\.1\.0; its libraries are too old/,
-    );
-    assert.match(find("#!/no/loader\n", "20.0.0").problem ?? "", /needs glibc, which Alpine Linux/);
-    assert.deepEqual(find(oldLibrary, "24.1.0"), { node: "/own" });
-    assert.deepEqual(find("#!/bin/sh\n", "18.1.0"), { node: join(bin, "node") });
-  },
-);
+test("a Node that is older than package.json allows gets one sentence from each entry point", () => {
+  const { engines } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+  const major = Number(engines.node.slice(">=".length));
+  const runOnOlderNode = (script: string, execPath: string) => {
+    const pretend = `Object.defineProperty(process.versions, "node", { value: "${major - 1}.1.0" });
+      process.execPath = ${JSON.stringify(execPath)};`;
+    const words = ["--import", `data:text/javascript,${encodeURIComponent(pretend)}`, join(root, script)];
+    const { status, stderr } = spawnSync(process.execPath, words, { encoding: "utf8" });
+    return [status, stderr];
+  };
+  const problem = `azimuth: Node ${major} or newer is needed, and this is ${major - 1}.1.0`;
+  for (const script of ["scripts/run.cjs", "packages/cli/bin/azimuth.js"]) {
+    assert.deepEqual(runOnOlderNode(script, process.execPath), [1, `${problem}.\n`]);
+  }
+  assert.deepEqual(runOnOlderNode("scripts/run.cjs", join(root, "node_modules/node/bin/node")), [
+    1,
+    `${problem}, which an earlier version left in node_modules; run \`npm ci\` once.\n`,
+  ]);
+});

@@ -23,8 +23,3 @@ test("the optional binaries are those of the bundled koffi", () => {
     Object.fromEntries(systems.map((name) => [`@koromix/koffi-${name}`, version])),
   );
 });
-
-test("an installation does not depend on the pinned Node, and users of the package do not get it", () => {
-  const { dev, optional } = JSON.parse(read("package-lock.json")).packages["node_modules/node"];
-  assert.deepEqual({ dev, optional }, { dev: true, optional: true });
-});

@@ -1,5 +1,5 @@
 // Runs the documents' examples as a reader would, in the given folder: every code block from top to bottom, each in a
-// shell that inherits the previous one's exports. It needs only Node 18 and bash, so it also runs on a minimal system.
+// shell that inherits the previous one's exports. It needs only Node and bash, so it also runs on a minimal system.
 //   node test/documents/run-documents.mjs [FOLDER]      prints a line per block, and then `N passed, N failed`
 //
 // The other documents use the README's cluster before it is stopped. The commands that cannot run here are listed below

@@ -4,7 +4,7 @@ runs:
   using: composite
   steps:
     - uses: actions/setup-node@v6
-      with: { node-version: 24, cache: npm }
+      with: { node-version: 26, cache: npm }
     - uses: actions/setup-python@v6
       with: { python-version: "3.13" }
     - uses: actions/setup-go@v6

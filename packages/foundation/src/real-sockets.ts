@@ -12,7 +12,7 @@ interface SocketInternals {
   [member: symbol]: unknown;
 }
 
-const testedNodeVersionMax = 24;
+const testedNodeVersionMax = 26;
 const isTested = Number.parseInt(process.versions.node, 10) <= testedNodeVersionMax && process.platform !== "win32";
 const [bufferMember, callbackMember] = ["kBuffer", "kBufferCb"].map((name) =>
   Object.getOwnPropertySymbols(new Socket()).find(({ description }) => description === name),

@@ -17,7 +17,7 @@ async function pair(context: TestContext): Promise<readonly [Socket, Socket]> {
 test("more than a socket holds arrives whole and in order, past both streams as far as it fits", async (context) => {
   const [near, far] = await pair(context);
   const pieces: Buffer[] = [];
-  far.on("data", () => assert.fail("the pinned Node reads past the stream"));
+  far.on("data", () => assert.fail("a tested Node reads past the stream"));
   readDirectly(far, (piece) => pieces.push(Buffer.from(piece)));
   const writer = new DirectWriter(near);
   const sent: Buffer[] = [];

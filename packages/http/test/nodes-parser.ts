@@ -1,5 +1,5 @@
 // Node's own HTTP parser, as the reference for ours (request-parser.ts). It has no public API, so this uses the
-// internal one of node:http; the tests run on a pinned version of Node.
+// internal one of node:http, which a later version of Node may change.
 import { IncomingMessage } from "node:http";
 import { createRequire } from "node:module";
 import { Socket } from "node:net";

@@ -44,9 +44,6 @@ async function* decompressedFrom(
   }
   if (compression === undefined) return yield* whole;
   const decompress = compression === "zstd" ? createZstdDecompress : createGunzip;
-  if (decompress === undefined) {
-    throw new FileProblem("This Node has no zstd: it needs 22.15 or newer; compress the file with gzip");
-  }
   const decompressor = decompress();
   const input = Readable.from(whole);
   let inputError: Error | undefined;

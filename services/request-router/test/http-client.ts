@@ -88,7 +88,7 @@ export class RawClient {
   constructor(port: number, host: string) {
     this.socket = connect(port, host);
     this.socket.on("error", () => {});
-    this.socket.on("data", (chunk) => {
+    this.socket.on("data", (chunk: Buffer) => {
       this.received = Buffer.concat([this.received, chunk]);
     });
     this.closed = new Promise((resolve) => this.socket.on("close", () => resolve()));

@@ -235,7 +235,7 @@ test("the accounts of any suite balance, and a pass means that every call site o
         .filter(({ result }) => result !== "untried")
         .map(({ file, line }) => `${file}:${line}`);
       for (const place of ran.flatMap(({ steps }) => steps.map(({ file, line }) => `${file}:${line}`))) {
-        const reasons = accounts.calls.omitted
+        const reasons: string[] = accounts.calls.omitted
           .filter(({ subjects }) => subjects.includes(place))
           .map(({ reason }) => reason);
         assert.ok(tried.includes(place) || reasons.length > 0, `${place} has vanished`);

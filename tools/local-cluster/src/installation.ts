@@ -1,7 +1,6 @@
 // Determines where this code is installed and how each program is started there. In a checkout the sources are
-// TypeScript and run on the pinned version of Node.js. The npm package has the same code compiled for older versions
-// (scripts/package/build.mjs).
-import nodeModule from "node:module";
+// TypeScript. The npm package has the same code as JavaScript (scripts/package/build.mjs).
+import { flushCompileCache } from "node:module";
 import { join } from "node:path";
 import { setFlagsFromString } from "node:v8";
 
@@ -10,12 +9,9 @@ export const isCheckout = import.meta.url.endsWith(".ts");
 /** The root folder of the checkout or the package. */
 export const root = join(import.meta.dirname, "..", "..", isCheckout ? ".." : "");
 
-/** The first Node.js version that needs no polyfills. */
-const polyfillsNeededBefore = 22;
-
 /** The last Node.js version that is known to have the V8 flags below. An unknown flag prevents Node from starting. */
-const heapFlagsKnownThrough = 24;
-const nodeVersion = Number(process.versions.node.split(".")[0]);
+const heapFlagsKnownThrough = 26;
+const hasKnownFlags = Number.parseInt(process.versions.node, 10) <= heapFlagsKnownThrough;
 
 /**
  * The V8 flags of nodes and routers. Their buffers are off the heap and are freed only by minor collections, so a young
@@ -28,20 +24,24 @@ const nodeVersion = Number(process.versions.node.split(".")[0]);
 const heapFlags = [
   "--min-semi-space-size=8",
   "--max-semi-space-size=16",
-  ...(isCheckout || nodeVersion <= heapFlagsKnownThrough
-    ? ["--no-parallel-scavenge", "--no-allocation-site-pretenuring", "--heap-growing-percent=50"]
+  ...(hasKnownFlags
+    ? [
+        "--no-parallel-scavenge",
+        "--no-allocation-site-pretenuring",
+        "--heap-growing-percent=50",
+        "--external-memory-accounted-in-global-limit",
+      ]
     : []),
-  ...(isCheckout || nodeVersion === heapFlagsKnownThrough ? ["--external-memory-accounted-in-global-limit"] : []),
 ];
 
 /**
  * Lets V8's slowest compiler start later in this process. At tens of requests per second it would spend more CPU time
- * on thousands of functions than their code saves. The flag needs the middle compiler, which older versions lack.
+ * on thousands of functions than their code saves.
  */
 export function optimizeOnlyHotCode(): void {
-  if (nodeVersion !== heapFlagsKnownThrough) return;
+  if (!hasKnownFlags) return;
   // Code that is cached after a change of flags would be rejected at the next start.
-  (nodeModule as { flushCompileCache?(): void }).flushCompileCache?.();
+  flushCompileCache();
   setFlagsFromString("--invocation-count-for-turbofan=60000");
 }
 
@@ -63,9 +63,7 @@ export function programArguments(program: string, folder: string = root): readon
     const finder = join(root, "scripts", "find-sources.cjs");
     return [...flags, "--disable-warning=ExperimentalWarning", "--require", finder, join(folder, file)];
   }
-  const lib = join(folder, "dist", "lib");
-  const isOld = nodeVersion < polyfillsNeededBefore;
-  return [...flags, ...(isOld ? ["--require", join(lib, "older-language.cjs")] : []), join(lib, `${program}.js`)];
+  return [...flags, join(folder, "dist", "lib", `${program}.js`)];
 }
 
 /**

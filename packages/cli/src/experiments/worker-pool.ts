@@ -33,10 +33,8 @@ const heapFlags = ["--min-semi-space-size=32", "--max-semi-space-size=64", "--ma
 
 /** Returns one job for each core, or as many as fit into half of the memory. */
 export function defaultJobs(bytesPerJob: number): number {
-  // Early releases of Node 18 lack both functions.
-  const cores = os.availableParallelism?.() ?? os.cpus().length;
-  const memoryBytes = Math.min(os.totalmem(), process.constrainedMemory?.() || Infinity);
-  return Math.max(1, Math.min(cores, Math.floor(memoryBytes / 2 / bytesPerJob)));
+  const memoryBytes = Math.min(os.totalmem(), process.constrainedMemory() || Infinity);
+  return Math.max(1, Math.min(os.availableParallelism(), Math.floor(memoryBytes / 2 / bytesPerJob)));
 }
 
 /** A point with random faults has no run after its first failed one, whatever the number of jobs. */

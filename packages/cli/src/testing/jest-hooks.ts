@@ -29,7 +29,7 @@ const pollMs = 20;
 const pollsMax = 1_500;
 
 export function aroundJestTests(hooks: TestHooks, timeoutMs: number): void {
-  const state = findState(timeoutMs);
+  const state = findState();
   const running = new Set<Test>();
   // Only one test at a time runs with hooks, so all of them can have the same identity.
   const id = globalThis;
@@ -52,16 +52,9 @@ export function aroundJestTests(hooks: TestHooks, timeoutMs: number): void {
   }, timeoutMs);
 }
 
-function findState(timeoutMs: number): CircusState | undefined {
+function findState(): CircusState | undefined {
   const key = Object.getOwnPropertySymbols(globalThis).find(({ description }) => description === "JEST_STATE_SYMBOL");
-  if (key !== undefined) return Reflect.get(globalThis, key) as CircusState;
-  // Node 18 does not list the symbols of Jest's global object, but Jest 30 passes the state to its event handlers.
-  const handlers = Reflect.get(globalThis, Symbol.for("EVENT_HANDLERS")) as unknown[] | undefined;
-  let found: CircusState | undefined;
-  handlers?.push((_event: unknown, state: CircusState) => void (found = state));
-  beforeAll(async () => undefined, timeoutMs);
-  handlers?.pop();
-  return found;
+  return key === undefined ? undefined : (Reflect.get(globalThis, key) as CircusState);
 }
 
 /** Jest 29 starts all concurrent tests with the file. The others wait for them, so that they stay isolated. */

@@ -3,9 +3,6 @@
 import { afterEach, beforeEach, type TestContext } from "node:test";
 import type { TestHooks } from "./test-runner.ts";
 
-/** The number of each test's unfinished subtests, on versions of Node without `fullName`. */
-const subtestsByContext = new WeakMap<object, number>();
-
 export function aroundNodeTests(hooks: TestHooks, timeout: number): void {
   const running = new Set<TestContext>();
   const hasFinalHook = new WeakSet<object>();
@@ -19,9 +16,8 @@ export function aroundNodeTests(hooks: TestHooks, timeout: number): void {
       // Node omits a test's remaining hooks after one that throws.
       for (const other of running) if (other.signal.aborted) await end(other);
       running.add(context);
-      // Node 20 omits `afterEach` after a test that calls `skip()`.
+      // This ends the test if Node omits the `afterEach` below.
       context.after(() => (hasFinalHook.has(context) ? undefined : end(context)), { timeout });
-      if (context.fullName === undefined) countSubtests(context);
       await hooks.begin({ id: context, isSubtestOf: (other) => isSubtest(context, other as TestContext) });
     },
     { timeout },
@@ -38,16 +34,5 @@ export function aroundNodeTests(hooks: TestHooks, timeout: number): void {
 }
 
 function isSubtest({ fullName }: TestContext, parent: TestContext): boolean {
-  return fullName?.startsWith(`${parent.fullName} > `) ?? (subtestsByContext.get(parent) ?? 0) > 0;
-}
-
-function countSubtests(context: TestContext): void {
-  const declare = context.test.bind(context) as (...given: unknown[]) => Promise<void>;
-  const count = (step: number) => subtestsByContext.set(context, (subtestsByContext.get(context) ?? 0) + step);
-  Object.assign(context, {
-    test(...given: unknown[]) {
-      count(1);
-      return declare(...given).finally(() => count(-1));
-    },
-  });
+  return fullName.startsWith(`${parent.fullName} > `);
 }

@@ -7,7 +7,7 @@ import { useCluster } from "./use-cluster.ts";
 
 /** The flags of `node` that determine how a test file is loaded. */
 const flagWithValue = /^(-r|--require|--import|--(experimental-)?loader|-C|--conditions|--env-file)(=|$)/;
-const flagWithoutValue = /^--experimental-(strip-types|transform-types|test-module-mocks|vm-modules)$/;
+const flagWithoutValue = /^--experimental-(strip-types|test-module-mocks|vm-modules)$/;
 
 const runner: TestRunner = {
   beforeAll: (hook, timeout) => before(hook, { timeout }),

@@ -18,7 +18,6 @@ import { jsonTexts } from "@azimuth/transfer/json/json-texts.ts";
 import { plainItemText } from "@azimuth/transfer/json/plain-json.ts";
 import { CommandError } from "../command-error.ts";
 import type { Outcome } from "./import-table.ts";
-import { noZstd } from "./input-file.ts";
 import { counted, Progress } from "./progress.ts";
 import type { TableClient } from "./table-client.ts";
 import { keyOfTable } from "./table-key.ts";
@@ -83,9 +82,7 @@ async function write(
 }
 
 function compressor(compression: Compression): Transform {
-  if (compression === "gzip") return createGzip();
-  if (createZstdCompress === undefined) throw noZstd();
-  return createZstdCompress();
+  return compression === "gzip" ? createGzip() : createZstdCompress();
 }
 
 class Scan {

@@ -86,7 +86,6 @@ function inputFile(path: string, name: string): InputFile {
   }
   const compression = compressionOfBytes(first);
   const decompress = compression === "zstd" ? createZstdDecompress : createGunzip;
-  if (decompress === undefined) throw noZstd();
   let reading: ReadStream | undefined;
   return {
     get share() {
@@ -108,10 +107,6 @@ function inputFile(path: string, name: string): InputFile {
     },
     close() {},
   };
-}
-
-export function noZstd(): CommandError {
-  return new CommandError(`Node ${process.versions.node} has no zstd; use Node 22.15 or newer, or gzip.`);
 }
 
 function sizeOf(path: string): number {

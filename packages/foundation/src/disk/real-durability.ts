@@ -96,7 +96,7 @@ export function syncFolder(folder: string, system = thisSystem): void {
   whereSupported(() => durabilityOf(system).syncDirectory(folder));
 }
 
-/** Avoids the option `flush` of `writeFileSync`, which Node 18 lacks and later versions ignore for UTF-8 text. */
+/** Avoids the option `flush` of `writeFileSync`, which Node ignores for UTF-8 text. */
 function writeSynced(path: string, content: string | Uint8Array, options: WriteOptions): void {
   const { mode, isExclusive = false, system: { fs: disk } = thisSystem } = options;
   const descriptor = disk.openSync(path, isExclusive ? "wx" : "w", mode);

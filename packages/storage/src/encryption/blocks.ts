@@ -41,8 +41,7 @@ export class Blocks {
 export function free({ buffer, byteLength }: ArrayBufferView): void {
   // A buffer that is shared with anything else must not be freed.
   if (byteLength === 0 || byteLength !== buffer.byteLength) return;
-  // Node 18 and 20, on which the package runs too, lack the method.
-  (buffer as { transfer?(bytes: number): unknown }).transfer?.(0);
+  (buffer as ArrayBuffer).transfer(0);
 }
 
 export function viewOf(bytes: Uint8Array): DataView {

@@ -63,8 +63,7 @@ function useMarks(now: () => number): void {
       return measure(name, { ...options, duration: undefined, end: now() });
     },
   };
-  // An assignment fails in Node.js 18, whose inherited methods are read-only.
-  Object.defineProperties(performance, Object.getOwnPropertyDescriptors(methods));
+  Object.assign(performance, methods);
 }
 
 function useMonotonicClock(now: () => number, wallMs: number): void {
@@ -96,8 +95,6 @@ export function useSeededRandom(random: Random): void {
     second === undefined ? Math.floor(random.next() * first) : first + randomInt(second - first);
   Math.random = () => random.next();
   Object.assign(crypto.webcrypto, { randomUUID, getRandomValues: (target: ArrayBufferView) => fill(target) });
-  // Node.js 18 lacks this global, and the SDK would draw other numbers for its UUIDs there.
-  if (!("crypto" in globalThis)) Object.assign(globalThis, { crypto: crypto.webcrypto });
   Object.assign(crypto, {
     randomUUID,
     randomFillSync: fill,

@@ -36,7 +36,7 @@ function resolve(specifier, context, next) {
 async function load() {
   const compile = url.endsWith(".ts") && findCompiler();
   if (!compile) {
-    require("node:module").registerHooks?.({ resolve });
+    require("node:module").registerHooks({ resolve });
     return import(url);
   }
   const compilerOptions = { module: "commonjs", target: "es2020", esModuleInterop: true };

@@ -1,6 +1,6 @@
 // Builds the static files of the lab (the simulated cluster in a browser), in memory: the page, the worker with the
-// cluster in it, and the worker that checks answers. The npm package's build runs this on Node 18, too. The page
-// includes the lessons, the challenges, and the "convictions": lessons that each demonstrate one bug (bugs.ts).
+// cluster in it, and the worker that checks answers. The page includes the lessons, the challenges, and the
+// "convictions": lessons that each demonstrate one bug (bugs.ts).
 import { readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { build, type Plugin } from "esbuild";
@@ -73,10 +73,7 @@ export async function buildLab(root: string): Promise<BuiltLab> {
 }
 
 /** Builds the grader of hand-in files as one script for Node, with the decision points and the challenges in it. */
-export async function buildGrader(
-  root: string,
-  polyfills: Plugin,
-): Promise<{ text: string; inputs: readonly string[] }> {
+export async function buildGrader(root: string): Promise<{ text: string; inputs: readonly string[] }> {
   const lab = join(root, "tools", "lab");
   const builtIn: Plugin = {
     name: "built-in",
@@ -94,11 +91,11 @@ export async function buildGrader(
     write: false,
     metafile: true,
     platform: "node",
-    target: "node18",
+    target: "node26",
     format: "esm",
     logLevel: "silent",
     tsconfigRaw: {},
-    plugins: [plantedBugs, builtIn, polyfills],
+    plugins: [plantedBugs, builtIn],
     // The library yaml is CommonJS, and requires modules of Node.
     banner: { js: 'const require = (await import("node:module")).createRequire(import.meta.url);' },
   });

@@ -1,4 +1,4 @@
-// Imports a script in JavaScript or TypeScript, as an ES module or CommonJS, on every supported version of Node.js.
+// Imports a script in JavaScript or TypeScript, as an ES module or CommonJS.
 import Module, { createRequire } from "node:module";
 import { keepSingleInstances } from "./real-single-instances.ts";
 import type { LoadScript } from "./script-types.ts";

@@ -1,24 +1,8 @@
 // Gives each of a script's modules one instance. jiti compiles TypeScript, but passes an ES module in JavaScript to
 // Node.js, which would load its TypeScript imports a second time. If Node.js fails, jiti compiles the module too, so
-// a hook makes that happen before any code has run. A Node.js without such hooks also fails by itself on TypeScript.
+// a hook makes that happen before any code has run.
 import { readFileSync } from "node:fs";
-import nodeModule from "node:module";
-
-interface Resolved {
-  readonly url: string;
-  readonly format?: string | null | undefined;
-}
-
-interface Context {
-  readonly parentURL: string | undefined;
-  readonly conditions: Iterable<string>;
-}
-
-type Resolve = (
-  specifier: string,
-  context: Context,
-  next: (specifier: string, context: Context) => Resolved,
-) => Resolved;
+import { registerHooks } from "node:module";
 
 const probe = "data:text/javascript,";
 
@@ -26,7 +10,7 @@ const probe = "data:text/javascript,";
 export async function keepSingleInstances(importWithJiti: (specifier: string) => Promise<unknown>): Promise<void> {
   /** The modules after whose failed import jiti takes over. */
   const importers = new Set<string | undefined>();
-  (nodeModule as unknown as { registerHooks?(hooks: { resolve: Resolve }): unknown }).registerHooks?.({
+  registerHooks({
     resolve(specifier, context, askNode) {
       const found = askNode(specifier, context);
       const { url, format } = found;

@@ -8,7 +8,7 @@ export interface UnpassedTest {
   readonly error?: unknown;
 }
 
-/** The members of a test, suite or hook that every supported version of Node.js has. */
+/** The members of a test, suite or hook that this file uses. */
 interface Test {
   readonly name: string;
   readonly passed: boolean;

@@ -5,15 +5,13 @@ import type { HttpOutcome } from "../traffic/exchange.ts";
 
 export type Body = Pick<HttpOutcome, "body" | "size" | "isCut"> & { readonly bytes?: Uint8Array };
 
-type Decompress = (bytes: Buffer, options: zlib.ZlibOptions) => Buffer;
+type Decompress = (bytes: Buffer, options: { readonly maxOutputLength: number }) => Buffer;
 
-/** Node has zstd from version 22.15. */
-const zstd = (zlib as { readonly zstdDecompressSync?: Decompress }).zstdDecompressSync;
-const decompressByEncoding: ReadonlyMap<string, Decompress | undefined> = new Map<string, Decompress | undefined>([
+const decompressByEncoding: ReadonlyMap<string, Decompress> = new Map<string, Decompress>([
   ["identity", (bytes) => bytes],
   ["gzip", zlib.gunzipSync],
   ["x-gzip", zlib.gunzipSync],
-  ["zstd", zstd],
+  ["zstd", zlib.zstdDecompressSync],
   ["br", (bytes, { maxOutputLength }) => zlib.brotliDecompressSync(bytes, { maxOutputLength })],
   // Some servers leave out the header that the standard requires.
   [

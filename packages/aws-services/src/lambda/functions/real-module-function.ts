@@ -87,7 +87,12 @@ export class ModuleFunction {
       env: { ...withoutAccount(process.env), ...environment() },
       resourceLimits: { maxOldGenerationSizeMb: memoryMb },
     });
-    worker.on("error", (error) => log.warn("a function ended its thread", { function: name, error: error.message }));
+    worker.on("error", (error) =>
+      log.warn("a function ended its thread", {
+        function: name,
+        error: error instanceof Error ? error.message : String(error),
+      }),
+    );
     worker.on("message", (message: ThreadMessage) => {
       if ("printed" in message) log.info("a function prints", { function: name, text: message.printed });
     });

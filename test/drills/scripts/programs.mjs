@@ -1,5 +1,6 @@
 // Small programs whose results must be equal in Node.js and in a simulation. None depends on the speed of the machine.
 import { AsyncLocalStorage } from "node:async_hooks";
+import { randomUUIDv7 } from "node:crypto";
 import { EventEmitter, once } from "node:events";
 import timers from "node:timers";
 import {
@@ -91,6 +92,22 @@ const programs = {
       Math.abs(Date.parse(Date()) - Date.now()) < 6e4,
       Math.abs(performance.timeOrigin + performance.now() - Date.now()) < 6e4,
     ];
+  },
+  "Temporal has the time of Date"() {
+    const { Now } = Temporal;
+    const isNow = ({ epochMilliseconds }) => Math.abs(epochMilliseconds - Date.now()) < 6e4;
+    const joined = Now.plainDateISO("UTC").toPlainDateTime(Now.plainTimeISO("UTC"));
+    return [
+      isNow(Now.instant()),
+      isNow(Now.zonedDateTimeISO()),
+      isNow(Now.plainDateTimeISO("Asia/Tokyo").toZonedDateTime("Asia/Tokyo")),
+      isNow(joined.toZonedDateTime("UTC")),
+      Now.zonedDateTimeISO().timeZoneId === Now.timeZoneId(),
+    ];
+  },
+  "a UUID of version 7 has the time of Date"() {
+    const [, high, low] = /^(\w{8})-(\w{4})-7\w{3}-[89ab]\w{3}-\w{12}$/.exec(randomUUIDv7());
+    return Math.abs(Number.parseInt(high + low, 16) - Date.now()) < 6e4;
   },
   "a timeout takes any delay": () => each(delays, (delay) => orderOf((note) => setTimeout(note, delay, "fired"), 8)),
   "an interval takes any delay": () =>

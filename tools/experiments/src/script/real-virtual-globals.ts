@@ -7,11 +7,12 @@ import type { Random } from "@azimuth/foundation/random.ts";
 import { replaceTimers } from "./real-virtual-timers.ts";
 import type { Callback, TimerQueue } from "./timer-queue.ts";
 
-/** `Date` advances from `wallMs` with the ticks of the queue. `offsetMs` returns the running client's error. */
+/** `Date` and `Temporal.Now` advance from `wallMs` with the queue. `offsetMs` returns the running client's error. */
 export function useVirtualTimers(queue: TimerQueue, wallMs: number, offsetMs: () => number): void {
   const now = (): number => queue.deps.now();
   replaceTimers(queue);
   useWallClock(() => wallMs + queue.ticks + offsetMs());
+  useTemporalClock();
   useMonotonicClock(now, wallMs);
   useMarks(now);
   syncBuiltinESMExports();
@@ -41,6 +42,22 @@ function useWallClock(now: () => number): void {
   prototype.formatToParts = function (date = now()) {
     return formatToParts.value?.call(this, date) ?? [];
   };
+}
+
+/** Makes `Temporal.Now`, whose functions each read the system's clock, follow `Date`. */
+function useTemporalClock(): void {
+  // Node.js can be built without Temporal.
+  if (typeof Temporal === "undefined") return;
+  const { Now, Instant } = Temporal;
+  const instant = (): Temporal.Instant => Instant.fromEpochMilliseconds(Math.floor(Date.now()));
+  const zoned = (zone: Temporal.TimeZoneLike = Now.timeZoneId()) => instant().toZonedDateTimeISO(zone);
+  Object.assign(Now, {
+    instant,
+    zonedDateTimeISO: zoned,
+    plainDateTimeISO: (zone?: Temporal.TimeZoneLike) => zoned(zone).toPlainDateTime(),
+    plainDateISO: (zone?: Temporal.TimeZoneLike) => zoned(zone).toPlainDate(),
+    plainTimeISO: (zone?: Temporal.TimeZoneLike) => zoned(zone).toPlainTime(),
+  });
 }
 
 /** Node.js reads its internal clock for each time that the caller omits. */
@@ -91,12 +108,17 @@ export function useSeededRandom(random: Random): void {
     Buffer.from(random.bytes(15))
       .toString("hex")
       .replace(/(.{8})(.{4})(.{3})(.{3})/, `$1-$2-4$3-${random.pick(["8", "9", "a", "b"])}$4-`);
+  const randomUUIDv7 = (): string => {
+    const time = Math.floor(Date.now()).toString(16).padStart(12, "0");
+    return `${time.slice(0, 8)}-${time.slice(8)}-7${randomUUID().slice(15)}`;
+  };
   const randomInt = (first: number, second?: number): number =>
     second === undefined ? Math.floor(random.next() * first) : first + randomInt(second - first);
   Math.random = () => random.next();
   Object.assign(crypto.webcrypto, { randomUUID, getRandomValues: (target: ArrayBufferView) => fill(target) });
   Object.assign(crypto, {
     randomUUID,
+    randomUUIDv7,
     randomFillSync: fill,
     randomFill: withCallback(fill),
     randomInt: withCallback(randomInt),

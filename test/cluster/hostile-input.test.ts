@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { after, before, test, type TestContext } from "node:test";
 import { setTimeout as wait } from "node:timers/promises";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { GetItemCommand, PutItemCommand, type DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import { networkOf } from "@azimuth/rpc/network-route.ts";

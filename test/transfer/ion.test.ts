@@ -1,7 +1,7 @@
 // Items as Ion text: what is written is read back, and what AWS's documentation shows is read.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { itemToJson, parseItem, type JsonObject } from "@azimuth/model/attribute-json.ts";
 import { ionItems, readIonItems } from "@azimuth/transfer/ion/read-ion.ts";
 import { ionMarker, ionStruct } from "@azimuth/transfer/ion/write-ion.ts";

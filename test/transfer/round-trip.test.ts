@@ -2,7 +2,7 @@
 // however the text is cut into chunks.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { AttributeValue, Item } from "@azimuth/model/attribute-value.ts";
 import { itemToJson } from "@azimuth/model/attribute-json.ts";
 import type { KeySchema } from "@azimuth/model/table.ts";

@@ -2,7 +2,7 @@
 // the map does.
 import { test } from "node:test";
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { firstToken, lastToken, numberToToken, splitTokenRange } from "@azimuth/placement/token.ts";
 import type { PartitionRecord } from "@azimuth/cluster/map/cluster-map.ts";
 import { MapFollower } from "@azimuth/cluster/map/map-follower.ts";

@@ -1,7 +1,7 @@
 // Tests that a delta report is expanded to the full report, and only from the report on which it is based.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { GroupReport, NodeReport } from "@azimuth/cluster/control/node-report.ts";
 import { ReportDeltaDecoder, ReportDeltaEncoder } from "@azimuth/cluster/control/report-changes.ts";
 

@@ -4,7 +4,7 @@
 // a canonical print, and what is missing is undefined.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { AttributeValue, Item } from "@azimuth/model/attribute-value.ts";
 import { checkCondition, compileCondition, evaluateCondition } from "@azimuth/expression/condition.ts";
 import { bind } from "./support/values.ts";

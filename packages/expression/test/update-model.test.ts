@@ -4,7 +4,7 @@
 // texts: the parser accepts or refuses each, and never fails otherwise.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { AttributeValue, Item } from "@azimuth/model/attribute-value.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import { compileCondition } from "@azimuth/expression/condition.ts";

@@ -1,7 +1,7 @@
 // Tests of the byte reader and writer: every field round-trips, and reading past the end throws.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   ByteReader,
   ByteWriter,

@@ -1,5 +1,5 @@
 // Random attribute values for property tests, canonical as the rest of the code expects them.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { AttributeValue, Item } from "@azimuth/model/attribute-value.ts";
 import { compareBytes, equalBytes } from "@azimuth/foundation/bytes.ts";
 import { compareNumbers, parseNumber } from "@azimuth/model/number.ts";

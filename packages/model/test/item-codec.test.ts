@@ -1,7 +1,7 @@
 // Tests that all ways into the binary form (item, JSON) and out of it (item, JSON text) agree.
 import { test } from "node:test";
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { AttributeValue, Item } from "@azimuth/model/attribute-value.ts";
 import { itemToJson, parseItem, type JsonObject } from "@azimuth/model/attribute-json.ts";
 import {

@@ -1,7 +1,7 @@
 // Tests numbers against a model on BigInt, in which every number is an integer multiple of 1E-168.
 import { test } from "node:test";
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { addNumbers, compareNumbers, numberSize, parseNumber, subtractNumbers } from "@azimuth/model/number.ts";
 import { arbitraryNumber, arbitraryNumberText } from "./arbitrary-items.ts";
 

@@ -2,7 +2,7 @@
 // other-error-order.ts. They are written by hand, so that a change of the router's tables of rules shows here.
 import { test } from "node:test";
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import { routerOperations, streamOperations } from "@azimuth/operations/registry.ts";
 import { complaintOrder, type Fault, type Order } from "./error-order.ts";

@@ -2,7 +2,7 @@
 // condition asks for.
 import { test } from "node:test";
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { compareBytes } from "@azimuth/foundation/bytes.ts";
 import { parseItem, itemToJson, type JsonObject } from "@azimuth/model/attribute-json.ts";
 import { decodeItem, encodeItem } from "@azimuth/model/item-codec.ts";

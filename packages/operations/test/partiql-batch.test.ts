@@ -1,7 +1,7 @@
 // BatchExecuteStatement: each statement by itself, with a response of its own.
 import { beforeEach, test } from "node:test";
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import { LocalTables } from "./local-table.ts";
 

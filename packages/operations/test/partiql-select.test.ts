@@ -1,7 +1,7 @@
 // SELECT by ExecuteStatement: which items, which columns, in which order, page by page.
 import { before, test } from "node:test";
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parseItem } from "@azimuth/model/attribute-json.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import { encodeNextToken } from "../src/partiql/pages.ts";

@@ -1,7 +1,7 @@
 // Query and Scan: ranges, order, pages, filters, counting. Tables have three partitions (local-table.ts).
 import { test } from "node:test";
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { RangeReadCommand } from "@azimuth/operations/operation.ts";
 import type { RangeReadPlan } from "@azimuth/operations/plan.ts";
 import { routerOperations } from "@azimuth/operations/registry.ts";

@@ -1,7 +1,7 @@
 // Tests that the answer to any JSON is a response or a DynamoDbException: never an assertion or a TypeError.
 import { test } from "node:test";
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import { routerOperations } from "@azimuth/operations/registry.ts";
 import type { IndexDefinition, TableDefinition } from "@azimuth/model/table.ts";

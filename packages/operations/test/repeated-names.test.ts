@@ -1,7 +1,7 @@
 // A name that stands twice in an object is found however the text is written, and nothing else is taken for one.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { repeatsName } from "@azimuth/operations/request/repeated-names.ts";
 
 const repeats = (text: string): boolean => repeatsName(Buffer.from(text), JSON.parse(text));

@@ -1,7 +1,7 @@
 // Tests statements that parse, and the syntax trees that the parser returns for them.
 import { test } from "node:test";
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import { keywords } from "@azimuth/partiql/keywords.ts";
 import { columnName, parseStatement } from "@azimuth/partiql/statement-parser.ts";

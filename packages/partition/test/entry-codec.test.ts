@@ -1,7 +1,7 @@
 // Tests the bytes of a partition's log entries, which older and newer versions must be able to read.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { decodeEntry, encodeEntry, type PartitionEntry } from "../src/entry-codec.ts";
 
 const bytes = (maxLength: number) => fc.uint8Array({ maxLength });

@@ -1,7 +1,7 @@
 // Tests of the ring: replicas are in different zones, are spread evenly, and hardly move when nodes come and go.
 import { test } from "node:test";
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { angleOf, createRing, placeReplicas, type RingNode } from "../src/ring.ts";
 import { firstToken, lastToken, splitTokenRange } from "../src/token.ts";
 

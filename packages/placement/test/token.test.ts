@@ -1,7 +1,7 @@
 // Tests of tokens: the hash of a key never changes, and ranges of tokens divide without a gap or an overlap.
 import { test } from "node:test";
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   firstToken,
   isToken,

@@ -2,7 +2,7 @@
 // overlap.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { decodeConfigChange, encodeConfigChange } from "../src/membership/config-change-codec.ts";
 import { changedConfig, emptyConfig, isJoint, members, validateConfigChange } from "../src/membership/configuration.ts";
 import { quorumReached, voteResult } from "../src/quorum.ts";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import protobuf from "protobufjs";
 import { decodeFrame } from "@azimuth/rpc/decode-frame.ts";
 import { encodeFrame } from "@azimuth/rpc/encode-frame.ts";

@@ -1,5 +1,5 @@
 // Messages of every kind for the tests: one of each by hand, and arbitrary ones for properties.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { WireMessage } from "@azimuth/rpc/messages.ts";
 import { raftTypes, snapshotStatuses } from "@azimuth/rpc/wire-numbers.ts";
 

@@ -1,7 +1,7 @@
 // Tests of all kinds of keys: their bytes sort like the values in them, and decode to the same values.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { compareBytes, concatBytes, toHex, utf8 } from "@azimuth/foundation/bytes.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { appliedKey, decodeAppliedKey, decodeAppliedState, encodeAppliedState } from "../src/keys/applied-key.ts";

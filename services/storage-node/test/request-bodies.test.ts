@@ -1,7 +1,7 @@
 // Tests that malformed bodies of messages are rejected before they reach the rest of a node.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expectMapDelta } from "@azimuth/cluster/map/watch.ts";
 import { encodeBody, MalformedBody } from "@azimuth/rpc/body-codec.ts";
 import type { RequestMessage } from "@azimuth/rpc/messages.ts";

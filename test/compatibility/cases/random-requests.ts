@@ -2,7 +2,7 @@
 // result or with a client error, never with a 5xx.
 import { before, describe, test } from "node:test";
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { chaos, createTable, send } from "../harness.ts";
 
 const TableName = "random";

@@ -1,7 +1,7 @@
 // Nothing drops out of the search of a suite unnoticed: every test and call is searched, or is listed with its reason.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { ExploreOptions } from "../src/explore-types.ts";
 import { placesOf, searchScripted, type ScriptedTest, type Via } from "./scripted-suite.ts";
 

@@ -1,7 +1,7 @@
 // Each fault finds a bug, each tolerance spares a correct program, and neither depends on the program's vocabulary.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { ExploreReport } from "../src/explore-types.ts";
 import { faultKinds } from "../src/faults/fault-catalog.ts";
 import { findingText } from "../src/report/explore-text.ts";

@@ -4,7 +4,7 @@ import * as nodeBuffer from "node:buffer";
 import * as nodeCrypto from "node:crypto";
 import { test } from "node:test";
 import * as nodeZlib from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import * as buffer from "../src/browser/buffer.ts";
 import * as crypto from "../src/browser/crypto.ts";
 import * as zlib from "../src/browser/zlib.ts";

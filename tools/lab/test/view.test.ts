@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { bytesName } from "@azimuth/foundation/bytes.ts";
 import { encodeEntry } from "@azimuth/partition/entry-codec.ts";
 import { itemSpace, lockSpace } from "@azimuth/storage/keys/spaces.ts";

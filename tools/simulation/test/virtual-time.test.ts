@@ -1,7 +1,7 @@
 // Tests the order of events in virtual time: by time, and at one instant in the order in which they were scheduled.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { ProcessClock, VirtualTime } from "../src/world/virtual-time.ts";
 
 function runAll(time: VirtualTime): void {

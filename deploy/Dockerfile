@@ -22,8 +22,8 @@ RUN npm ci --omit=dev --ignore-scripts --no-audit --no-fund \
   && find node_modules/rocksdb-native/prebuilds -mindepth 1 -maxdepth 1 ! -name 'linux-*' -exec rm -rf {} +
 
 FROM base AS runtime
-# RocksDB's binary needs libatomic, which the slim image lacks. Health checks for DynamoDB Local use curl.
-RUN apt-get update -qq && apt-get install -y -qq --no-install-recommends libatomic1 curl && rm -rf /var/lib/apt/lists/*
+# Health checks for DynamoDB Local use curl.
+RUN apt-get update -qq && apt-get install -y -qq --no-install-recommends curl && rm -rf /var/lib/apt/lists/*
 COPY --from=dependencies /azimuth ./
 COPY proto proto
 COPY packages packages

@@ -1,4 +1,4 @@
-// The part of rocksdb-native 3.18 that rocksdb-engine.ts uses. The package ships no types.
+// The part of rocksdb-native 3.21 that rocksdb-engine.ts uses. The package ships no types.
 declare module "rocksdb-native" {
   export interface ReadBatch {
     get(key: Uint8Array): Promise<Uint8Array | null>;

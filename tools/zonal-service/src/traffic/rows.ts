@@ -1,7 +1,7 @@
 // Finds all values that a source matches in a list, each with the texts of its row. `near` picks one of them by a text,
 // so that a user finds their own row among those of other users.
 import { unescape } from "node:querystring";
-import { parse as parseHtml, type HTMLElement, type Node } from "node-html-parser";
+import { parse as parseHtml, HTMLElement, type Node } from "node-html-parser";
 import { isObject, isValue, leavesOf, parseJson } from "./json.ts";
 import type { Value } from "./placeholders.ts";
 
@@ -104,6 +104,7 @@ function pageRows(elements: readonly HTMLElement[], read: (each: HTMLElement) =>
 
 function textsIn(node: Node): readonly string[] {
   if (node.childNodes.length > 0) return node.childNodes.flatMap(textsIn);
-  const text = (node.text || ((node as Partial<HTMLElement>).getAttribute?.("value") ?? "")).trim();
+  const value = node instanceof HTMLElement ? node.getAttribute("value") : undefined;
+  const text = (node.text || (value ?? "")).trim();
   return text === "" ? [] : [text];
 }

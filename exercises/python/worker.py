@@ -2,7 +2,7 @@
 
 import sys
 import traceback
-from typing import Callable
+from collections.abc import Callable
 
 
 def serve(**handlers: Callable[..., str]) -> None:

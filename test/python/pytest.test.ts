@@ -12,11 +12,11 @@ import { root } from "../../scripts/source-files.ts";
 const probe = `
 import importlib.metadata, sys
 version = lambda name: tuple(map(int, importlib.metadata.version(name).split(".")[:2]))
-assert sys.version_info >= (3, 9) and version("pip") and version("boto3") >= (1, 28) and version("pytest") >= (7, 0)
-assert version("setuptools") >= (70, 1) or (version("setuptools") >= (61, 0) and version("wheel"))
+assert sys.version_info >= (3, 15) and version("pip") and version("boto3") >= (1, 28) and version("pytest") >= (7, 0)
+assert version("setuptools") >= (70, 1)
 print(*(path for path in sys.path if path.endswith("-packages")), sep="\\n")`;
 const packages = spawnSync("python3", ["-c", probe], { encoding: "utf8" });
-const skip = packages.status !== 0 && "it needs python3 with pytest, boto3, pip and setuptools 70.1";
+const skip = packages.status !== 0 && "it needs Python 3.15 with pytest, boto3, pip and setuptools 70.1";
 
 const guide = readFileSync(join(root, "docs/guides/testing.md"), "utf8");
 const command = join(root, "packages/cli/bin/azimuth.js");

@@ -4,12 +4,9 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, TypedDict
+from typing import Any, TypedDict, Unpack
 
 from .control import Control
-
-if TYPE_CHECKING:
-    from typing_extensions import Unpack
 
 
 class Selection(TypedDict, total=False):

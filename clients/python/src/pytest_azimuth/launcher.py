@@ -89,7 +89,7 @@ def _await_address(child: subprocess.Popen[bytes]) -> Address | None:
                     )
                 )
                 return
-            except (ValueError, KeyError, TypeError):
+            except ValueError, KeyError, TypeError:
                 continue
 
     reader = threading.Thread(target=read, name="azimuth-start", daemon=True)

@@ -102,7 +102,7 @@ def pytest_runtest_teardown(item: pytest.Item) -> None:
 
 
 @pytest.hookimpl(hookwrapper=True)
-def pytest_fixture_setup(request: pytest.FixtureRequest) -> Generator[None, Any, None]:
+def pytest_fixture_setup(request: pytest.FixtureRequest) -> Generator[None, Any]:
     session = _state(request.config).session
     if session is None or request.scope == "function" or request.fixturename in _WITHOUT_TABLES:
         yield
@@ -118,7 +118,7 @@ def pytest_fixture_setup(request: pytest.FixtureRequest) -> Generator[None, Any,
 
 
 @pytest.hookimpl(hookwrapper=True)
-def pytest_runtest_call(item: pytest.Item) -> Generator[None, Any, None]:
+def pytest_runtest_call(item: pytest.Item) -> Generator[None, Any]:
     """Lets fault search inject faults only while the test's body runs."""
     session = _state(item.config).session
     with nullcontext() if session is None else session.guard.allow_faults():

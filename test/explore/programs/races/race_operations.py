@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 import time
 import uuid
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from typing import Any
 
 import boto3
@@ -19,7 +19,7 @@ def get(key: str) -> Any:
 
 
 def change(key: str, name: str, value: object, condition: str = "", read: object = None) -> dict[str, Any]:
-    values = {":new": value, ":now": datetime.now(timezone.utc).isoformat()}
+    values = {":new": value, ":now": datetime.now(UTC).isoformat()}
     return {
         "Key": {"id": key},
         "UpdateExpression": "SET #a = :new, changed = :now",

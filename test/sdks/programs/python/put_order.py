@@ -9,6 +9,6 @@ mode, endpoint, profile = sys.argv[1:]
 client = boto3.Session(profile_name=profile or None).client("dynamodb", endpoint_url=endpoint or None)
 try:
     client.put_item(TableName="Orders", Item={"id": {"S": "order-1"}})
-except (BotoCoreError, ClientError):
+except BotoCoreError, ClientError:
     if mode == "right":
         raise

@@ -32,7 +32,8 @@ export async function openRealRelay(ready: string, folder: string, handle: Relay
   const free = await listen(createTcpServer(), "127.0.0.1", 0);
   await free.close();
   const upstream = { host: url.hostname.replace(/^\[|\]$/g, ""), port: free.port };
-  const server = createServer({ keepAliveTimeout: 0, requestTimeout: 0, maxHeaderSize }, (incoming, outgoing) => {
+  const options = { keepAliveTimeout: 0, requestTimeout: 0, maxHeaderSize, shouldUpgradeCallback: lacksBody };
+  const server = createServer(options, (incoming, outgoing) => {
     relay(incoming, outgoing, upstream, handle).catch(() => incoming.socket.destroy());
   }).on("upgrade", (incoming, socket, head) => {
     const service = connect({ ...socketOptions, ...upstream });
@@ -53,6 +54,11 @@ export async function openRealRelay(ready: string, folder: string, handle: Relay
     },
     close: async () => void (await Promise.all(listeners.map((listener) => listener.close()))),
   };
+}
+
+/** Node consumes the body before it upgrades a connection, so a request that has one is relayed without its offer. */
+function lacksBody({ headers }: IncomingMessage): boolean {
+  return headers["transfer-encoding"] === undefined && Number(headers["content-length"] ?? 0) === 0;
 }
 
 async function relay(incoming: IncomingMessage, outgoing: ServerResponse, upstream: Address, handle: RelayHandler) {

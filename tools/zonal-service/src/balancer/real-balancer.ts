@@ -13,7 +13,7 @@ import { ServiceError, stickyCookie, type BalancerSpec } from "../spec.ts";
 import type { Exchange } from "../traffic/exchange.ts";
 import type { Route } from "./balancer.ts";
 import { rewriteOwnUrls } from "./own-urls.ts";
-import { passWebSockets } from "./real-websockets.ts";
+import { isWebSocket, passWebSockets } from "./real-websockets.ts";
 
 export interface Upstream {
   readonly target: URL;
@@ -62,7 +62,11 @@ const stickyPattern = new RegExp(`^.*(?:^|;) *${stickyCookie}=([^;]*)`);
 export async function openBalancerServer(deps: BalancerServerDeps, spec: BalancerSpec): Promise<Listener> {
   const options = { keepAliveTimeout: 0, requestTimeout: 0, noDelay: true, maxHeaderSize: requestHeadBytesMax };
   const own = { ...spec, queue: new ConnectionQueue() };
-  const server = createServer(options, (request, response) => serve(deps, own, request, response));
+  const shouldUpgradeCallback = (request: IncomingMessage): boolean =>
+    deps.isRecording === true && isWebSocket(request);
+  const server = createServer({ ...options, shouldUpgradeCallback }, (request, response) =>
+    serve(deps, own, request, response),
+  );
   watchAcceptQueue(serveOnlyOwner(server), deps.evidence);
   if (deps.isRecording) {
     passWebSockets(server, ({ headers }) => {

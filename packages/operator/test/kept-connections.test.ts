@@ -13,7 +13,13 @@ import { hangMs } from "../../../test/wait.ts";
 test("polls share one TLS connection, and only a GET is repeated when that connection has broken", async (context) => {
   const directory = mkdtempSync(join(tmpdir(), "azimuth-polls-"));
   const tls = { folder: join(directory, "tls"), isStrict: false };
-  const respond = () => ({ status: 200, json: {} });
+  // Node replaces a connection that was closed while it was idle, so this one breaks during a request.
+  let breaksNext = false;
+  const respond = () => {
+    if (breaksNext) server.closeAllConnections();
+    breaksNext = false;
+    return { status: 200, json: {} };
+  };
   const routes = { "GET /requests": respond, "POST /requests": respond };
   const port = Promise.withResolvers<number>();
   const server = startAdminServer({ host: "127.0.0.1", port: 0, routes, tls, log: silentLogger }, port.resolve);
@@ -31,8 +37,8 @@ test("polls share one TLS connection, and only a GET is repeated when that conne
   };
 
   assert.deepEqual([await send("GET"), await send("GET"), await send("GET"), sockets.length], [200, 200, 200, 1]);
-  server.closeAllConnections();
+  breaksNext = true;
   assert.deepEqual([await send("GET"), sockets.length], [200, 2]);
-  server.closeAllConnections();
+  breaksNext = true;
   assert.deepEqual([await send("POST"), sockets.length], ["unreachable", 2]);
 });

@@ -9,7 +9,7 @@
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <aws.version>2.60.2</aws.version>
+    <aws.version>2.59.7</aws.version>
     <junit.version>6.1.3</junit.version>
   </properties>
 

@@ -96,7 +96,7 @@ final class AzimuthExtension
     return context
       .getRoot()
       .getStore(NAMESPACE)
-      .getOrComputeIfAbsent(cluster.endpoint(), key -> new SdkClients(cluster), SdkClients.class)
+      .computeIfAbsent(cluster.endpoint(), key -> new SdkClients(cluster), SdkClients.class)
       .get(type);
   }
 
@@ -134,7 +134,7 @@ final class AzimuthExtension
     Server server = context
       .getRoot()
       .getStore(NAMESPACE)
-      .getOrComputeIfAbsent(options, key -> new Server(command, options), Server.class);
+      .computeIfAbsent(options, key -> new Server(command, options), Server.class);
     return new Session(server.cluster(), options, server.variables());
   }
 

@@ -1,6 +1,6 @@
 // Builds the npm package: dist/ with the command, the processes and `startCluster` as plain JavaScript, because Node
-// runs no TypeScript under node_modules. npm runs this script as `prepare`, when the package is packed or installed from
-// a git URL. An ordinary `npm install` in a checkout does not need dist/ and skips the build.
+// runs no TypeScript under node_modules. npm runs this script as `prepare`, when the package is packed or installed
+// from a git URL. An ordinary `npm install` in a checkout does not need dist/ and skips the build.
 //   node scripts/package/build.mjs
 //
 // Pure JavaScript libraries are bundled, with their licences in dist/licences.txt. The package therefore depends only

@@ -11,7 +11,9 @@ function requireNode() {
   // A clone of 0.8.0 or earlier installed a Node of its own, which npm puts first on the PATH of its scripts.
   const isLeftOver = process.execPath.startsWith(join(root, "node_modules", "node"));
   const advice = isLeftOver ? ", which an earlier version left in node_modules; run `npm ci` once" : "";
-  process.stderr.write(`azimuth: Node ${majorMin} or newer is needed, and this is ${process.versions.node}${advice}.\n`);
+  process.stderr.write(
+    `azimuth: Node ${majorMin} or newer is needed, and this is ${process.versions.node}${advice}.\n`,
+  );
   process.exit(1);
 }
 

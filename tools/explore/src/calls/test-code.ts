@@ -66,7 +66,7 @@ function matches(file: string, globs: readonly string[]): boolean {
   return globs.some((glob) => expressionOf(glob).test(file));
 }
 
-/** Translates a glob, which also matches the files of a folder that it names. Unlike `matchesGlob`, `*` matches a dot. */
+/** Translates a glob. Unlike `matchesGlob`, it also matches hidden files, and those of a folder that it names. */
 function expressionOf(glob: string): RegExp {
   const source = posix
     .normalize(glob)

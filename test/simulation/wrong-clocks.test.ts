@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { mock } from "node:test";
 import { ArchiveClockWatch } from "@azimuth/control-plane/autoadmin/archive-clocks.ts";
+import { Archiver } from "@azimuth/partition/archiving/archiver.ts";
 import { ids, story, TableName, textsOf, withRecovery, type Shop } from "./backed-up-shop.ts";
 
 const hourMs = 3_600_000;
@@ -148,6 +149,36 @@ story(
     assert.deepEqual([copy, exported.ItemCount, await shop.restore(backup)], [expected, ids.length + 1, expected]);
   },
 );
+
+// Seed 7000 of the scenario `elections` lost a write like this: the control plane reached only two slow clocks.
+story("a restore and an export of the latest time have every write, although most clocks are behind", async (shop) => {
+  await shop.call("UpdateContinuousBackups", withRecovery);
+  await shop.world.sleep(20_000);
+  await shop.write("last", [...ids, "added"]);
+  // No shift is recorded if the partitions' reports arrive only after the correction.
+  const unwatched = mock.method(ArchiveClockWatch.prototype, "plan", () => []);
+  setClocks(shop, ["node-1", "node-2"], -10 / 3600);
+  await shop.world.sleep(2000);
+  const results = Promise.all([restored(shop), shop.export(TableName)]);
+  await shop.world.sleep(2000);
+  setClocks(shop, nodes, 0);
+  await shop.world.sleep(2000);
+  unwatched.mock.restore();
+  const [copy, exported] = await results;
+  assert.deepEqual([copy, exported.ItemCount], [{ ...textsOf("last"), added: "last" }, ids.length + 1]);
+});
+
+story("a restore of the latest time fails while a partition does not report, and creates nothing", async (shop) => {
+  await shop.call("UpdateContinuousBackups", withRecovery);
+  await shop.world.sleep(2000);
+  const silent = mock.getter(Archiver.prototype, "backupProgress", () => ({}));
+  const input = { SourceTableName: TableName, TargetTableName: "copy", UseLatestRestorableTime: true };
+  const { status, body } = await shop.world.request("router-1", "RestoreTableToPointInTime", input, {});
+  silent.mock.restore();
+  assert.equal(status, 500);
+  assert.match(body, /not all partitions of the table have reported their latest write/);
+  await assert.rejects(shop.call("DescribeTable", { TableName: "copy" }), /ResourceNotFoundException/);
+});
 
 story("an incremental export after a wrong timestamp has the changes of its period", async (shop) => {
   await shop.call("UpdateContinuousBackups", withRecovery);

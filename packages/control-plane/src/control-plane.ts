@@ -39,6 +39,7 @@ import type {
 import { earliestTime } from "./autoadmin/cluster-time.ts";
 import { pendingOperations } from "./autoadmin/pending-operations.ts";
 import type { PendingOperation } from "@azimuth/cluster/control/blockers.ts";
+import { archiveStuckAt, markedTime } from "./autoadmin/plan-archives.ts";
 import { ClockJumpWatch } from "./clock-jump-watch.ts";
 import { ReportedSpace } from "./reported-space.ts";
 import { ControlMachine } from "./state/control-machine.ts";
@@ -421,6 +422,8 @@ class GroupZero implements ControlPlane {
       sizesOf: (table) => this.#autoadmin.tableSizes(state, table),
       restorableTo: (table) => this.#autoadmin.restorableTo(state, table),
       archivedThrough: (table) => this.#autoadmin.archivedThrough(state, table),
+      archiveStuckAt: (table) => archiveStuckAt(this.#autoadmin.view(state), table),
+      markedTime: (table, mark) => markedTime(this.#autoadmin.view(state), table, mark),
     };
   }
 

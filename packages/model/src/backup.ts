@@ -138,7 +138,7 @@ export interface RestoreTableCommand {
   readonly operation: "RestoreTable";
   /** The backup or table to restore. Without `time`, the latest restorable time is used. */
   readonly source:
-    | { readonly table: string; readonly time?: number | undefined }
+    | ({ readonly table: string; readonly time?: number | undefined } & Pick<ArchiveMomentCommand, "timestampMin">)
     | ({ readonly backup: string } & Pick<OneBackupCommand, "of">);
   /** The region of the source, if it is another one. */
   readonly sourceRegion?: string | undefined;
@@ -169,6 +169,10 @@ export interface ArchiveMomentCommand {
   readonly name: string;
   /** The current time if absent. */
   readonly time?: number | undefined;
+  /** For the latest time: the timestamp that the partitions have reported for a mark. */
+  readonly timestampMin?: number | undefined;
+  /** If present, the command only reports on this TableArchiving.mark, or begins one for 0. Version 0.8 ignores it. */
+  readonly mark?: number;
 }
 
 export type BackupCommand =
@@ -193,7 +197,9 @@ export interface BackupOutcome {
   /** For DescribeRecovery: the latest restorable time. */
   readonly restorableTo?: number;
   /** For ArchiveMoment: the chosen time, and whether the archive is complete up to it. */
-  readonly moment?: { readonly time: number; readonly isArchived: boolean };
+  readonly moment?: { readonly time: number; readonly isArchived: boolean } & Pick<TableRestore, "timestampMin">;
+  /** For ArchiveMoment with `mark`: the mark, and the partitions' latest timestamp once all have logged it. */
+  readonly marked?: { readonly mark: number; readonly time?: number | undefined };
 }
 
 /** Returns the earliest restorable time, or undefined if there is none yet. */

@@ -160,7 +160,7 @@ export interface TableArchiving {
   readonly isOn: boolean;
   /** The time up to which the archive must be completed as soon as possible, in milliseconds since 1970. */
   readonly through?: number;
-  /** The number of backups begun in this period. At each, the partitions report their clocks. */
+  /** The number of backups and uses of the latest time in this period. At each, the partitions report their clocks. */
   readonly mark?: number;
 }
 
@@ -183,6 +183,8 @@ export interface TableRestore {
   readonly time: number;
   /** As in ArchivePoint. */
   readonly undatedAfter?: number;
+  /** For the latest restorable time: the timestamp of the last write before the request. `time` is never less. */
+  readonly timestampMin?: number | undefined;
   /** The restore time that clients see. For a backup, it is the backup's creation time. */
   readonly shownTime: number;
   /** The BackupRecord.id; absent for a point-in-time restore. */

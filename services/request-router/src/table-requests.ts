@@ -1,5 +1,6 @@
 // Sends table operations to the control plane, which applies each one once, however often it is retried. An operation
 // waits briefly for a table that is about to be ready (packages/control-plane, wait-queue.ts).
+import { markedSource } from "@azimuth/cluster/client/mark-archive.ts";
 import { newIdentity } from "@azimuth/cluster/client/request-identity.ts";
 import type { ControlResult } from "@azimuth/cluster/control/control-client.ts";
 import type { DispatchContext } from "@azimuth/cluster/delivery/dispatch.ts";
@@ -40,8 +41,17 @@ export function needsCurrentMap(operation: string, input: unknown): boolean {
 
 export function executeControl(deps: PipelineDeps, plan: ControlPlan, context: DispatchContext): Promise<string> {
   const { command } = plan;
-  const isRemote = command.operation === "RestoreTable" && command.sourceRegion !== undefined;
-  return isRemote ? restoreFromRegion(deps, { ...plan, command }, context) : executeCommand(deps, plan, context);
+  if (command.operation !== "RestoreTable") return executeCommand(deps, plan, context);
+  return (command.sourceRegion === undefined ? restoreLocally : restoreFromRegion)(deps, { ...plan, command }, context);
+}
+
+async function restoreLocally(
+  deps: PipelineDeps,
+  plan: ControlPlan & { readonly command: RestoreTableCommand },
+  context: DispatchContext,
+): Promise<string> {
+  const source = await markedSource(deps, plan.command.source, context);
+  return executeCommand(deps, { ...plan, command: { ...plan.command, source } }, context);
 }
 
 /** Has another region find the source of a restore, and then creates the table in this one. */

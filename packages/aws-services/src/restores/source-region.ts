@@ -2,11 +2,12 @@
 import { listArchive } from "@azimuth/archive/archive-names.ts";
 import { ArchiveDamage, readWhole, StoreProblem, type ObjectStore } from "@azimuth/archive/object-store.ts";
 import { keysBetween } from "@azimuth/archive/recovery/copy-objects.ts";
+import { markedSource } from "@azimuth/cluster/client/mark-archive.ts";
 import { pause } from "@azimuth/cluster/client/outcomes.ts";
 import type { ControlClient } from "@azimuth/cluster/control/control-client.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { KmsKey } from "@azimuth/iam/kms/key-record.ts";
-import { pointAt } from "@azimuth/model/archives/archive-time.ts";
+import { pointFrom } from "@azimuth/model/archives/archive-time.ts";
 import type { RestoreSource, RestoreTableCommand } from "@azimuth/model/backup.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { RegionLinks } from "@azimuth/regions/region-links.ts";
@@ -44,6 +45,8 @@ type SourceResponse<Result> =
 
 const service = "restores";
 const timeoutMsByKind = { find: 4000, list: 60_000, read: 30_000 };
+/** Both waits count from the start of a request to find the source. */
+const markWaitMs = 3000;
 const archiveWaitMs = 2000;
 const pollMs = 100;
 
@@ -79,12 +82,14 @@ async function execute(
 ): Promise<ResultByKind[keyof ResultByKind]> {
   switch (request.kind) {
     case "find": {
-      const outcome = await sendControl(controlClient, { operation: "FindRestoreSource", source: request.source });
+      const [deps, began] = [{ clock, controlClient }, clock.now()];
+      const source = await markedSource(deps, request.source, { trace: service, deadline: began + markWaitMs });
+      const outcome = await sendControl(controlClient, { operation: "FindRestoreSource", source });
       const found = outcome.restoreSource!;
       const arn = found.table.encryptionKey;
       if (arn !== undefined) findTableKey(arn);
       const key = arn === undefined ? undefined : publicKeyRecord(arn);
-      const checked = found.restored.isReady ? found : await withCheckedPoint({ clock, controlClient }, found);
+      const checked = found.restored.isReady ? found : await withCheckedPoint(deps, found, began + archiveWaitMs);
       return key === undefined ? checked : { ...checked, key };
     }
     case "list":
@@ -104,11 +109,17 @@ async function execute(
 async function withCheckedPoint(
   { clock, controlClient }: Pick<SourceRegionDeps, "clock" | "controlClient">,
   found: RestoreSource,
+  deadline: number,
 ): Promise<RestoreSource> {
-  const { sourceName: name, shownTime: time } = found.restored;
-  for (const deadline = clock.now() + archiveWaitMs; ; await pause(clock, pollMs)) {
-    const { table, moment } = await sendControl(controlClient, { operation: "ArchiveMoment", name, time });
+  const { sourceName: name, shownTime: time, timestampMin } = found.restored;
+  for (; ; await pause(clock, pollMs)) {
+    const { table, moment } = await sendControl(controlClient, {
+      operation: "ArchiveMoment",
+      name,
+      time,
+      timestampMin,
+    });
     if (moment?.isArchived !== true && clock.now() < deadline) continue;
-    return { ...found, restored: { ...found.restored, ...pointAt(table?.recovery, time) } };
+    return { ...found, restored: { ...found.restored, ...pointFrom(table?.recovery, time, timestampMin) } };
   }
 }

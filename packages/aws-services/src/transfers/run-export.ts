@@ -13,7 +13,8 @@ import type { BackgroundScheduler, Job } from "@azimuth/foundation/background/sc
 import { utf8 } from "@azimuth/foundation/bytes.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
-import { pointAt } from "@azimuth/model/archives/archive-time.ts";
+import { pointFrom } from "@azimuth/model/archives/archive-time.ts";
+import type { ArchiveMomentCommand } from "@azimuth/model/backup.ts";
 import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { TableCommandOutcome } from "@azimuth/model/table-commands.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
@@ -64,10 +65,10 @@ const outputBytes = 32 << 20;
 export async function archiveMoment(
   { controlClient }: Pick<ExportDeps, "controlClient">,
   name: string,
-  time: number | undefined,
+  { time, timestampMin }: Pick<ArchiveMomentCommand, "time" | "timestampMin">,
 ): Promise<TableCommandOutcome> {
   // `patienceMs` is the wire name of the control plane's wait timeout.
-  const command = { operation: "ArchiveMoment", name, time, patienceMs: 1000 } as const;
+  const command = { operation: "ArchiveMoment", name, time, timestampMin, patienceMs: 1000 } as const;
   const result = await promised<ControlResult>((done) =>
     controlClient.send(command, { trace: "export", deadlineMs: commandDeadlineMs, isIdempotent: true }, done),
   );
@@ -126,8 +127,8 @@ async function untilArchived(
   { clock, controlClient }: ExportDeps,
   held: LeasedJob<ExportJob>,
 ): Promise<TableDefinition> {
-  const { wish: spec, tableId, time } = held.job;
-  const until = spec.changes === undefined ? time : time - 1;
+  const { wish: spec, tableId, time, timestampMin } = held.job;
+  const until = { time: spec.changes === undefined ? time : time - 1, timestampMin };
   for (const limit = clock.now() + archiveWaitMs; clock.now() < limit;) {
     await held.check();
     const { table, moment, refused } = await archiveMoment({ controlClient }, spec.table, until);
@@ -143,7 +144,7 @@ async function untilArchived(
 
 async function openLines(
   archive: ObjectStore,
-  { wish: spec, tableId, time }: ExportJob,
+  { wish: spec, tableId, time, timestampMin }: ExportJob,
   table: TableDefinition,
   select: Select,
 ): Promise<{
@@ -152,7 +153,7 @@ async function openLines(
   lines(range: TokenRange): AsyncGenerator<readonly ExportedLine[]>;
 }> {
   if (spec.changes === undefined) {
-    const point = pointAt(table.recovery, time);
+    const point = pointFrom(table.recovery, time, timestampMin);
     const { ranges, readerBytes, items } = await openTableAt(archive, tableId, point.time, point);
     return {
       ranges,

@@ -14,6 +14,7 @@ import type { ExportJob, ExportSpec } from "@azimuth/operations/transfers/export
 import type { ImportJob, ImportSpec } from "@azimuth/operations/transfers/import-job.ts";
 import type { TransferOutcome, TransferRequest } from "@azimuth/operations/transfers/transfer-plan.ts";
 import { tokenInGeneration, transfersTableName } from "@azimuth/cluster/client/client-tokens.ts";
+import { markArchive } from "@azimuth/cluster/client/mark-archive.ts";
 import { SystemTable, type SystemTableDeps } from "@azimuth/cluster/client/system-table.ts";
 import type { LeasedJob } from "./leased-job.ts";
 import { JobRunner } from "./job-runner.ts";
@@ -48,6 +49,8 @@ type Begun =
 
 /** How long an export waits for its table to be archived for the first time. */
 const firstArchiveMs = 3000;
+/** How long it waits for the partitions to report their latest writes. */
+const markWaitMs = 5000;
 const openJobsMax = 50;
 /** How long after its job has ended a client token can be reused. */
 const tokenMs = 8 * 3_600_000;
@@ -154,10 +157,10 @@ export class Transfers {
   async #beginExport(spec: ExportSpec, digest: string): Promise<TransferOutcome> {
     const { parseContext } = this.#deps;
     const moment = spec.changes?.to ?? spec.time;
-    const { table, moment: found, refused } = await this.#exportMoment(spec.table, moment);
+    const { table, moment: found, refused } = await this.#exportMoment(spec, moment);
     if (refused !== undefined) return { imports: [], exports: [], refused };
     if (spec.changes !== undefined) {
-      const { refused: tooEarly } = await archiveMoment(this.#deps, spec.table, spec.changes.from);
+      const { refused: tooEarly } = await archiveMoment(this.#deps, spec.table, { time: spec.changes.from });
       if (tooEarly !== undefined) return { imports: [], exports: [], refused: tooEarly };
     }
     const message = disputeAt(table!.recovery, moment) ?? disputeAt(table!.recovery, spec.changes?.from);
@@ -170,6 +173,7 @@ export class Transfers {
       wish: spec,
       tableId: table!.uuid,
       time: found!.time,
+      ...(found!.timestampMin === undefined ? {} : { timestampMin: found!.timestampMin }),
       state: { status: "IN_PROGRESS", files: [] },
     };
     const begun = await this.#begin("export", job, { token: spec.clientToken, digest });
@@ -178,10 +182,14 @@ export class Transfers {
   }
 
   /** Resolves the export time. If recovery was just enabled, waits briefly for the table's first archive. */
-  async #exportMoment(table: string, time: number | undefined): Promise<TableCommandOutcome> {
+  async #exportMoment({ table, changes }: ExportSpec, time: number | undefined): Promise<TableCommandOutcome> {
     const { clock } = this.#deps;
+    // The next incremental export begins at the time of day at which this one ends.
+    const isLatest = time === undefined && changes === undefined;
+    const marking = { trace: "export", deadline: clock.now() + markWaitMs };
+    const timestampMin = isLatest ? await markArchive(this.#deps, table, marking) : undefined;
     for (const limit = clock.now() + firstArchiveMs; ;) {
-      const outcome = await archiveMoment(this.#deps, table, time);
+      const outcome = await archiveMoment(this.#deps, table, { time, timestampMin });
       const isArchivePending = time === undefined && outcome.refused?.type === "InvalidExportTimeException";
       if (!isArchivePending || clock.now() > limit) return outcome;
     }

@@ -31,7 +31,7 @@ import { isBusy } from "./colocate-leaders.ts";
 import { GroupViews } from "./group-views.ts";
 import { LeaderLoads } from "./leader-loads.ts";
 import type { Action } from "./action.ts";
-import { leadersOf } from "./plan-archives.ts";
+import { archiveStuckAt, leadersOf } from "./plan-archives.ts";
 import { planDisputes } from "./plan-disputes.ts";
 import { planTables } from "./plan-tables.ts";
 import { plan, planPartitions } from "./plan.ts";
@@ -156,11 +156,7 @@ export function createAutoadmin(deps: AutoadminDeps, options: AutoadminOptions):
     restorableTo(state, table) {
       const { clock } = deps;
       const view = viewCluster(state, memory, options, clock.now(), wallNow());
-      const stuckAt = state
-        .partitionsOf(table.tableId)
-        .map(({ partition }) => view.group(partition).leader?.archived)
-        .flatMap((archived) => (archived?.isFailing === true ? timeOfDayAt(table.recovery, archived.settled) : []));
-      return Math.min(latestTime(view.time), ...stuckAt);
+      return Math.min(latestTime(view.time), timeOfDayAt(table.recovery, archiveStuckAt(view, table)));
     },
     archivedThrough(state, table) {
       const view = viewCluster(state, memory, options, deps.clock.now(), wallNow());

@@ -109,7 +109,7 @@ function planBackup(view: ClusterView, backup: BackupRecord): readonly Event[] {
   if (source === undefined || leaders === undefined) return [];
   if (time === undefined) {
     // A backup that an earlier version began has no mark.
-    const from = awaitedMark === undefined ? restorableSince(view, source) : markedTime(leaders, source, awaitedMark);
+    const from = awaitedMark === undefined ? restorableSince(view, source) : markedTime(view, source, awaitedMark);
     return from === undefined ? [] : [{ event: "backup-dated", backup: id, time: Math.max(from, view.time.now) }];
   }
   if (awaitedMark !== undefined) {
@@ -122,12 +122,18 @@ function planBackup(view: ClusterView, backup: BackupRecord): readonly Event[] {
 }
 
 /** Returns the latest of the clocks that the partitions have reported since `mark`; undefined if one has not. */
-function markedTime(leaders: readonly GroupReport[], { archiving }: TableDefinition, mark: number): number | undefined {
-  const times = leaders.map(({ archived }) => {
-    const marked = archived?.number === archiving?.number ? archived?.marked : undefined;
+export function markedTime(view: ClusterView, table: TableDefinition, mark: number): number | undefined {
+  const times = leadersOf(view, table)?.map(({ archived }) => {
+    const marked = archived?.number === table.archiving?.number ? archived?.marked : undefined;
     return marked !== undefined && marked.mark >= mark ? marked.time : undefined;
   });
-  return times.every((time) => time !== undefined) ? Math.max(...times) : undefined;
+  return times?.every((time) => time !== undefined) ? Math.max(...times) : undefined;
+}
+
+/** Returns the earliest timestamp at which a partition fails to archive its changes; Infinity if none does. */
+export function archiveStuckAt(view: ClusterView, { tableId }: TableDefinition): number {
+  const reports = view.state.partitionsOf(tableId).map(({ partition }) => view.group(partition).leader?.archived);
+  return Math.min(...reports.flatMap((archived) => (archived?.isFailing === true ? archived.settled : [])));
 }
 
 /**

@@ -28,6 +28,10 @@ export interface DecisionContext {
   restorableTo?(table: TableDefinition): number;
   /** Returns the time up to which a table's archive is complete, in milliseconds since 1970. */
   archivedThrough?(table: TableDefinition): number;
+  /** Returns the timestamp at which a table's archive ends while archiving fails, and otherwise Infinity. */
+  archiveStuckAt?(table: TableDefinition): number;
+  /** Returns the latest timestamp of a table's partitions, once all have logged this TableArchiving.mark. */
+  markedTime?(table: TableDefinition, mark: number): number | undefined;
 }
 
 export interface DecisionOptions extends PlacementRules {

@@ -8,7 +8,7 @@
 //   nothing needs later changes any more → "unneeded": the table is not archived from now on
 import { toHex } from "@azimuth/foundation/bytes.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
-import { pointAt } from "@azimuth/model/archives/archive-time.ts";
+import { pointFrom } from "@azimuth/model/archives/archive-time.ts";
 import {
   dayMs,
   earliestOf,
@@ -29,6 +29,7 @@ import { putBackup, putTable, type ControlEffect } from "../state/control-record
 import type { ControlState } from "../state/control-state.ts";
 import { decideClocksAgreed, decideClocksDisputed } from "./archives/clock-disputes.ts";
 import { decideClocksChecked } from "./archives/clock-shifts.ts";
+import { decideMark, latestTimeOf } from "./archives/latest-time.ts";
 import {
   backupArnOf,
   ignored,
@@ -82,25 +83,29 @@ export function decideDescribeRecovery(state: ControlState, { name }: DescribeRe
 /** Decides the point in time of an export, with the errors that an export returns. */
 export function decideArchiveMoment(
   state: ControlState,
-  { name, time }: ArchiveMomentCommand,
+  { name, time, mark, timestampMin: marked }: ArchiveMomentCommand,
   context: DecisionContext,
 ): ControlDecision {
-  const { now, options, restorableTo, archivedThrough } = context;
+  const { now, options, archivedThrough } = context;
   const table = archivableTable(state, name);
   if ("effects" in table) return table;
   if (!options.hasArchive) return noArchive;
   const { recovery } = table;
   if (recovery === undefined) return recoveryDisabled(name);
-  const latest = restorableTo?.(table) ?? now;
+  if (mark !== undefined) return decideMark(table, mark, context);
+  const { latest, timestampMin } = latestTimeOf(table, marked, context);
   const moment = time ?? latest;
   if (moment < (earliestOf(recovery, now) ?? Infinity) || moment > latest) {
     return refused("InvalidExportTimeException", "Export Time is invalid");
   }
-  const point = pointAt(recovery, moment);
+  const point = pointFrom(recovery, moment, timestampMin);
   const requested = withArchivedThrough(table, point.time);
   const isArchived = (archivedThrough?.(table) ?? 0) >= point.time;
   const effects = requested === table ? [] : [putTable(requested)];
-  return { effects, outcome: { table, moment: { time: moment, isArchived } } };
+  return {
+    effects,
+    outcome: { table, moment: { time: moment, isArchived, ...(timestampMin === undefined ? {} : { timestampMin }) } },
+  };
 }
 
 export function recoveryDisabled(name: string): ControlDecision {

@@ -2,7 +2,7 @@
 // object store (packages/partition, archiving/restorer.ts). A restore to a point in time takes the table's current
 // settings; a restore from a backup takes those of that time. As on DynamoDB, the new table has no tags, stream, time
 // to live, auto scaling, table class, deletion protection or point-in-time recovery of its own.
-import { pointAt, timeOfDayAt } from "@azimuth/model/archives/archive-time.ts";
+import { pointAt, pointFrom, timeOfDayAt } from "@azimuth/model/archives/archive-time.ts";
 import { disputeAt } from "@azimuth/model/archives/clock-disputes.ts";
 import { invalidParameterText } from "@azimuth/model/exceptions.ts";
 import {
@@ -17,6 +17,7 @@ import { onDemandOnly, type NewTable } from "@azimuth/model/table-commands.ts";
 import { isBeingRestored, type IndexDefinition, type NewIndex, type TableDefinition } from "@azimuth/model/table.ts";
 import { putMeta, putTable } from "../state/control-records.ts";
 import type { ControlState } from "../state/control-state.ts";
+import { latestTimeOf } from "./archives/latest-time.ts";
 import { backupArnOf, ignored, refused, timeText, type ControlDecision, type DecisionContext } from "./decision.ts";
 import { partitionsPerTableMax } from "@azimuth/capacity/partition-count.ts";
 import { backupNotFound, findBackup, noArchive, recoveryDisabled, withArchivedThrough } from "./recovery.ts";
@@ -124,9 +125,10 @@ function backupSource(
 
 function pointInTimeSource(
   state: ControlState,
-  { table: name, time }: { readonly table: string; readonly time?: number | undefined },
-  { now, restorableTo }: DecisionContext,
+  { table: name, time, timestampMin: marked }: Extract<RestoreTableCommand["source"], { readonly table: string }>,
+  context: DecisionContext,
 ): RestoreSource | ControlDecision {
+  const { now } = context;
   const table = state.tableByName(name);
   if (table === undefined || table.status === "CREATING" || table.status === "DELETING") {
     return recoveredSource(state, name, time) ?? refused("TableNotFoundException", `Table not found: ${name}`);
@@ -137,7 +139,7 @@ function pointInTimeSource(
   if (recovery === undefined) {
     return recoveryDisabled(name);
   }
-  const latest = restorableTo?.(table) ?? now;
+  const { latest, timestampMin } = latestTimeOf(table, marked, context);
   const moment = time ?? latest;
   const earliest = earliestOf(recovery, now);
   if (earliest === undefined || moment < earliest || moment > latest) {
@@ -148,7 +150,8 @@ function pointInTimeSource(
   const restored = {
     source: table.uuid,
     sourceName: name,
-    ...pointAt(recovery, moment),
+    ...pointFrom(recovery, moment, timestampMin),
+    ...(timestampMin === undefined ? {} : { timestampMin }),
     shownTime: moment,
     isReady: false,
     isDone: false,

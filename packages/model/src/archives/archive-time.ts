@@ -68,6 +68,16 @@ export function pointAt(clock: ArchiveClock | undefined, timeOfDay: number): Arc
   return { time, undatedAfter: (next.since ?? next.at) + offsetMs };
 }
 
+/** Like `pointAt`, but for the latest restorable time, which includes `timestampMin` whatever the clocks show. */
+export function pointFrom(
+  clock: ArchiveClock | undefined,
+  timeOfDay: number,
+  timestampMin: number | undefined,
+): ArchivePoint {
+  const point = pointAt(clock, timeOfDay);
+  return timestampMin === undefined ? point : { time: Math.max(point.time, timestampMin) };
+}
+
 /** Returns a time of day whose point includes the timestamp. */
 export function timeOfDayAt(clock: ArchiveClock | undefined, timestamp: number): number {
   const shifts = clock?.shifts ?? [];

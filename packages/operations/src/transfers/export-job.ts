@@ -65,6 +65,8 @@ export interface ExportJob {
   readonly tableId: string;
   /** The point in time at which the table is exported. */
   readonly time: number;
+  /** For a full export without a time, as in TableRestore. */
+  readonly timestampMin?: number;
   readonly state: ExportState;
 }
 

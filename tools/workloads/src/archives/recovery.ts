@@ -230,7 +230,7 @@ async function checkPast(
   { until, pastRestores }: { readonly until: number; readonly pastRestores: number },
   tolerance: Tolerance,
 ): Promise<void> {
-  // The manual promises no time in the past while several clocks are wrong.
+  // The manual promises only backups and the latest time while several clocks are wrong.
   if (tolerance.wrongClocks === "several") return;
   const { from } = state;
   const times = Array.from({ length: timestampCount }, () => from + context.random.integer(until - from + 1));

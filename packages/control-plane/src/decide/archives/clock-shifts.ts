@@ -1,7 +1,13 @@
 // Records a shift of the archives' timestamps (packages/model, archive-time.ts) in all tables with point-in-time
 // recovery, and moves the restores that are still waiting for those archives.
 import type { ClocksCheckedEvent } from "@azimuth/cluster/control/commands.ts";
-import { clockToleranceMs, offsetOf, pointAt, type ClockShift } from "@azimuth/model/archives/archive-time.ts";
+import {
+  clockToleranceMs,
+  offsetOf,
+  pointAt,
+  pointFrom,
+  type ClockShift,
+} from "@azimuth/model/archives/archive-time.ts";
 import { dayMs, recoveryDaysMax } from "@azimuth/model/backup.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import { putTable } from "../../state/control-records.ts";
@@ -58,5 +64,5 @@ function withRestorePoint(table: TableDefinition, { recovery }: TableDefinition,
   const wantsLatest = restored.shownTime >= table.createdAt - clockToleranceMs;
   const isUndated = pointAt(recovery, restored.shownTime).undatedAfter !== undefined;
   const shownTime = wantsLatest && isUndated ? now : Math.min(restored.shownTime, now);
-  return { ...table, restored: { ...restored, shownTime, ...pointAt(recovery, shownTime) } };
+  return { ...table, restored: { ...restored, shownTime, ...pointFrom(recovery, shownTime, restored.timestampMin) } };
 }

@@ -18,7 +18,9 @@ function items(from: number, count: number): readonly object[] {
 
 async function clusterWith(seed: string, options: Partial<WorldOptions>, ...tables: readonly object[]) {
   const cluster = new TransferCluster(seed, { routers: 1, partitionsPerTable: 1, ...options });
-  for (const table of tables) await cluster.within(cluster.call("CreateTable", table));
+  await cluster.within(cluster.call("ListTables", {}));
+  await cluster.within(cluster.world.sleep(2000));
+  for (const table of tables) await cluster.within(cluster.world.request("router-1", "CreateTable", table, asImport));
   await cluster.within(cluster.world.sleep(2000));
   return cluster;
 }
@@ -42,6 +44,37 @@ test("only an import's batch may have 100 items", async () => {
   assert.equal((await write(cluster, "orders", items(0, 101), asImport)).status, 400);
   assert.deepEqual(await write(cluster, "orders", items(0, 100), asImport), written);
   assert.equal((await cluster.within(cluster.items("orders"))).length, 100);
+});
+
+test("only the run that has created a table may import into it, and only on the first day", async () => {
+  const cluster = await clusterWith(
+    "import-batch-owner",
+    { capacity: { ...small, capacity: "enforce" } },
+    creation("own"),
+  );
+  const limited = { ...creation("existing"), OnDemandThroughput: { MaxWriteRequestUnits: 30 } };
+  await cluster.within(cluster.call("CreateTable", limited));
+  await cluster.within(cluster.world.sleep(2000));
+  const isOrdinary = async (table: string, headers: Record<string, string>): Promise<boolean> =>
+    (await write(cluster, table, items(0, 1), headers)).ImportItemsMax === undefined &&
+    (await write(cluster, table, items(0, 26), headers)).status === 400;
+  assert.ok(await isOrdinary("existing", asImport));
+  assert.ok(await isOrdinary("own", { [importHeader]: "another run" }));
+  const isServed = async (from: number): Promise<boolean> =>
+    JSON.stringify((await write(cluster, "existing", items(from, 25), asImport)).UnprocessedItems) === "{}";
+  let from = 0;
+  while (from < 1000 && (await isServed(from))) from += 25;
+  assert.ok(from < 1000, "the existing table was never throttled");
+
+  const statusOf = async (RequestItems: object): Promise<number> =>
+    (await cluster.within(cluster.world.request("router-1", "BatchWriteItem", { RequestItems }, asImport))).status;
+  const puts = items(0, 25).map((Item) => ({ PutRequest: { Item } }));
+  assert.equal(await statusOf({ own: puts, existing: puts }), 400);
+  assert.equal(await statusOf({ own: [...puts, { DeleteRequest: { Key: { id: { S: "other" } } } }] }), 400);
+  assert.deepEqual(await write(cluster, "own", items(0, 100), asImport), written);
+  cluster.world.time.sleep(24 * 3_600_000);
+  await cluster.within(cluster.world.sleep(2000));
+  assert.ok(await isOrdinary("own", asImport));
 });
 
 test("a batch succeeds only when the index has its items", async () => {

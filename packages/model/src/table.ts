@@ -256,6 +256,8 @@ export interface TableDefinition {
   readonly streams?: readonly StreamDefinition[];
   /** The import, restore or replication that is filling the table, which stays CREATING until it ends. */
   readonly filling?: string;
+  /** The run of `azimuth import` that has created the table. Only its batches are exempt from capacity limits. */
+  readonly importId?: string;
   /** Absent if the table was never archived. */
   readonly archiving?: TableArchiving;
   /** Absent if point-in-time recovery is disabled. */

@@ -53,8 +53,8 @@ export interface ParseContext {
   readonly isInternal?: boolean;
   /** Whether an index may project any number of attributes up to the table's quota (--lenient-tables). */
   readonly isLenient?: boolean;
-  /** Whether a BatchWriteItem is part of `azimuth import`, and its caller may import into its tables. */
-  readonly isImport?: boolean;
+  /** The run of `azimuth import` that a request names. Absent if its caller may not import into its tables. */
+  readonly importId?: string | undefined;
   /** The host name by which the client reached this endpoint: the request's Host header. */
   readonly host?: string | undefined;
   /** For BatchExecuteStatement: the error for each statement that the caller's policies deny. */

@@ -136,9 +136,16 @@ test("attributes, Select and ReturnValues keep a column from being read", async 
 });
 
 test("a batch of azimuth import needs BatchWriteItem, and is an ordinary one without ImportTable", async () => {
-  await newTable("Loaded");
   const user = await newUser("loader");
   const { db } = clients(user.key, { change: ({ headers }) => ({ headers: { ...headers, [importHeader]: "1" } }) });
+  await user.may(policy({ Action: ["dynamodb:CreateTable", "dynamodb:DescribeTable"] }));
+  await db.createTable({
+    TableName: "Loaded",
+    BillingMode: "PAY_PER_REQUEST",
+    AttributeDefinitions: [{ AttributeName: "Id", AttributeType: "S" }],
+    KeySchema: [{ AttributeName: "Id", KeyType: "HASH" }],
+  });
+  await db.describeTable({ TableName: "Loaded" });
   const write = async (length: number, ...actions: string[]) => {
     await user.may(policy({ Action: actions.map((name) => `dynamodb:${name}`) }));
     const Loaded = Array.from({ length }, (_, at) => ({ PutRequest: { Item: { Id: { S: `${at}` } } } }));

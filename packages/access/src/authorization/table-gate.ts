@@ -59,8 +59,9 @@ export function createTableGate(deps: TableGateDeps): Omit<Gate, "completed"> {
         authorizer.require(sender, { ...source, table, policy: table.policy });
       return { ...context, authorizeSource };
     }
-    if (context.isImport === true && !mayImport(sender, needsOf(operation.name, input, tables))) {
-      return { ...context, isImport: false };
+    const namesImport = operation.name === "BatchWriteItem" && context.importId !== undefined;
+    if (namesImport && !mayImport(sender, needsOf(operation.name, input, tables))) {
+      return { ...context, importId: undefined };
     }
     if (ofReplicas !== undefined) {
       const authorizeReplicas: ParseContext["authorizeReplicas"] = (tableByRegion) => {

@@ -1,12 +1,14 @@
 // Runs `azimuth import`: reads the items of a file and writes them to a table. A problem with the file as a whole is
 // reported before anything is written. An invalid row is skipped, counted, and written with the reason to an error file
 // next to the input. An import that ends early names the --skip with which it continues without missing a row.
+import { randomUUID } from "node:crypto";
 import { resolve } from "node:path";
 import { base64, itemToJson } from "@azimuth/model/attribute-json.ts";
 import type { Item } from "@azimuth/model/attribute-value.ts";
 import { itemSize, itemSizeMax } from "@azimuth/model/item-size.ts";
 import { keyOfJsonItem } from "@azimuth/model/key.ts";
 import type { KeySchema } from "@azimuth/model/table.ts";
+import { importHeader } from "@azimuth/operations/transfers/import-write.ts";
 import { isEncoding } from "@azimuth/transfer/decode-text.ts";
 import { FileProblem } from "@azimuth/transfer/file-problem.ts";
 import type { ReadRow } from "@azimuth/transfer/read-row.ts";
@@ -91,8 +93,10 @@ interface Target {
 async function writeRows(rows: AsyncIterable<ReadRow>, target: Target): Promise<Outcome> {
   const { client, table, key, input, progress, skip } = target;
   const errors = new ErrorFile(target.errorsPath, { isContinued: skip > 0 });
+  const headers = { [importHeader]: randomUUID() };
+  const create = (): Promise<void> => createTable(client, table, key, { indexes: target.indexes, headers });
   const writer = new BatchWriter(client, table, {
-    isNewTable: target.isNew,
+    importHeaders: target.isNew ? headers : undefined,
     rejected: ({ place, item }, problem) => errors.add({ place, problem, source: item }),
     isStopped: () => progress.isStopped,
   });
@@ -108,7 +112,7 @@ async function writeRows(rows: AsyncIterable<ReadRow>, target: Target): Promise<
   const write = async (row: ReadRow): Promise<void> => {
     const checked = "problem" in row ? row : checkItem(row, key, handled);
     if ("problem" in checked) return errors.add(checked);
-    if (!exists) await createTable(client, table, key, target.indexes);
+    if (!exists) await create();
     exists = true;
     seen.see(checked.key, checked.place);
     await writer.put(checked, checked.bytes);
@@ -126,7 +130,7 @@ async function writeRows(rows: AsyncIterable<ReadRow>, target: Target): Promise<
     }
     isReading = false;
     await writer.end();
-    if (!exists && !isStopped && errors.count === 0) await createTable(client, table, key, target.indexes);
+    if (!exists && !isStopped && errors.count === 0) await create();
   } catch (error) {
     const done = Math.max(skip, Math.min(handled, await writer.abandon()));
     errors.end();

@@ -21,7 +21,7 @@ export interface Routers extends Service {
   readonly attemptMs?: number;
 }
 
-type Headers = Readonly<Record<string, string>>;
+export type Headers = Readonly<Record<string, string>>;
 
 /** The reply, or the message of a retryable failure. */
 type Attempted<Reply> = { readonly reply: Reply } | string;

@@ -4,7 +4,7 @@ import type { KeyType } from "@azimuth/model/attribute-value.ts";
 import type { KeyAttribute, KeySchema } from "@azimuth/model/table.ts";
 import type { DocumentIndex } from "@azimuth/transfer/json/table-documents.ts";
 import { CommandError } from "../command-error.ts";
-import { RequestError, type TableClient } from "./table-client.ts";
+import { RequestError, type Headers, type TableClient } from "./table-client.ts";
 import type { KeyAttributeSpec } from "./transfer-input.ts";
 
 interface Description {
@@ -63,7 +63,7 @@ export async function createTable(
   client: TableClient,
   table: string,
   { partition, sort }: KeySchema,
-  indexes: readonly DocumentIndex[],
+  { indexes, headers }: { readonly indexes: readonly DocumentIndex[]; readonly headers: Headers },
 ): Promise<void> {
   const key = { partition: [partition], sort: sort === undefined ? [] : [sort] };
   const used = [key, ...indexes].flatMap((each) => [...each.partition, ...each.sort]);
@@ -74,14 +74,15 @@ export async function createTable(
     KeySchema: keySchemaOf(index),
     Projection: index.projection,
   }));
+  const input = {
+    TableName: table,
+    BillingMode: "PAY_PER_REQUEST",
+    AttributeDefinitions: attributes.map(({ name, type }) => ({ AttributeName: name, AttributeType: type })),
+    KeySchema: keySchemaOf(key),
+    ...(indexes.length > 0 && { GlobalSecondaryIndexes }),
+  };
   try {
-    await client.call("CreateTable", {
-      TableName: table,
-      BillingMode: "PAY_PER_REQUEST",
-      AttributeDefinitions: attributes.map(({ name, type }) => ({ AttributeName: name, AttributeType: type })),
-      KeySchema: keySchemaOf(key),
-      ...(indexes.length > 0 && { GlobalSecondaryIndexes }),
-    });
+    await client.call("CreateTable", input, undefined, headers);
   } catch (error) {
     // An earlier attempt whose response was lost may have created the table.
     if (!(error instanceof RequestError)) throw error;

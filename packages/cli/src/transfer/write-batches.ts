@@ -5,8 +5,7 @@
 // The requests for a table that the command has created are marked as an import. Their batches grow only after a
 // response has allowed that, so any other server gets ordinary ones.
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
-import { importHeader } from "@azimuth/operations/transfers/import-write.ts";
-import { pause, RequestError, type TableClient } from "./table-client.ts";
+import { pause, RequestError, type Headers, type TableClient } from "./table-client.ts";
 
 export interface Row {
   /** The number of rows before it in the file. */
@@ -19,7 +18,8 @@ export interface Row {
 }
 
 export interface WriterOptions {
-  readonly isNewTable: boolean;
+  /** The headers with which the command has created the table; undefined for an existing one. */
+  readonly importHeaders: Headers | undefined;
   /** Receives each row that the cluster rejects. */
   rejected(row: Row, problem: string): void;
   /** Returns true once nothing should be retried any more. */
@@ -104,7 +104,7 @@ export class BatchWriter {
 
   async #write(batch: readonly Row[]): Promise<void> {
     let requests: readonly PutRequest[] = batch.map(({ item }) => ({ PutRequest: { Item: item } }));
-    const headers = this.#options.isNewTable ? { [importHeader]: "1" } : undefined;
+    const headers = this.#options.importHeaders;
     try {
       for (let attempt = 0; requests.length > 0; attempt++) {
         if (attempt > 0 && this.#isOver()) throw new Error("The cluster left some items unprocessed");
@@ -121,7 +121,7 @@ export class BatchWriter {
     } catch (error) {
       if (!(error instanceof RequestError) || error.type !== "ValidationException") throw error;
       // The valid rows stay a part of the import. An older router also rejects a large batch.
-      const isImport = this.#options.isNewTable && batch.length > 1;
+      const isImport = headers !== undefined && batch.length > 1;
       for (const row of batch) await (isImport ? this.#write([row]) : this.#writeOne(row));
     }
   }

@@ -2,7 +2,8 @@
 // each entry into a PutItem or DeleteItem. Each is a separate write, so the batch is not atomic. Entries that could not
 // be executed are returned to the client as unprocessed.
 //
-// A batch of `azimuth import` may be larger. Its puts become writes of an import, and its response names that limit.
+// A batch of `azimuth import` for the table that it has created may be larger. Its puts become writes of an import, and
+// its response names that limit.
 import type { JsonObject } from "@azimuth/model/attribute-json.ts";
 import { DynamoDbException, validationException } from "@azimuth/model/exceptions.ts";
 import { keyMismatch, keyOfJsonItem, keyOfJsonKey, type Key } from "@azimuth/model/key.ts";
@@ -18,7 +19,7 @@ import {
 import { addIndexUnits, noIndexUnits, type CapacityMode, type IndexUnits } from "../request/capacity.ts";
 import type { DeleteItemCommand } from "./delete-item.ts";
 import { checkIndexKeysOfPut } from "./index-key-values.ts";
-import { importRequestsMax, writeRequestsMax } from "../request/limits.ts";
+import { batchWriteRequestsMax, importRequestsMax, writeRequestsMax } from "../request/limits.ts";
 import type { Outcome, ParseContext } from "../operation.ts";
 import type { BatchPlan, PartResult, RouterOperation } from "../plan.ts";
 import { replicatedWriteConflict } from "../replication/strong-errors.ts";
@@ -28,7 +29,7 @@ import { objectText, throwIfRejected } from "../request/reply-text.ts";
 import { readRequest, type Members } from "../request/request-shape.ts";
 import { findActiveTable, mentionedTables } from "../request/table-name.ts";
 import { conflictError } from "../transact-plan.ts";
-import type { ImportWrite } from "../transfers/import-write.ts";
+import { isImportInto, type ImportWrite } from "../transfers/import-write.ts";
 import { checkMembers } from "../request/members/member-order.ts";
 import { collectionKey, collectionMetricsJson, type WriteOutcome } from "./write-request.ts";
 import { readContent } from "../request/content-order.ts";
@@ -90,14 +91,13 @@ function parse(input: unknown, context: ParseContext): BatchPlan {
     ([name, entries]) => [name, entries.map(readEntry)] as const,
   );
   const count = requests.reduce((sum, [, entries]) => sum + entries.length, 0);
-  if (count > writeRequestsMax(context))
-    throw validationException("Too many items requested for the BatchWriteItem call");
+  checkCount(count, writeRequestsMax(context));
   rejectOtherAccounts(request.RequestItems, context);
   const tables = requests.map(([name]) => findActiveTable(name, context));
   const isImport =
-    context.isImport === true &&
-    tables.every(({ global }) => global === undefined) &&
+    tables.every((table) => isImportInto(table, context)) &&
     requests.every(([, entries]) => entries.every(({ item }) => item !== undefined));
+  if (!isImport) checkCount(count, batchWriteRequestsMax);
   const distinct = new DistinctItems();
   const parts = requests.flatMap(([name, entries], position) => {
     const table = tables[position]!;
@@ -108,6 +108,10 @@ function parse(input: unknown, context: ParseContext): BatchPlan {
     });
   });
   return { kind: "batch", parts, reply: (results) => reply(request, parts, results, isImport) };
+}
+
+function checkCount(count: number, countMax: number): void {
+  if (count > countMax) throw validationException("Too many items requested for the BatchWriteItem call");
 }
 
 function readEntry(entry: WriteRequestEntry): ParsedEntry {

@@ -9,8 +9,8 @@ export const batchWriteRequestsMax = 25;
 /** Azimuth's own limit for the batches of `azimuth import`. The request log keeps the keys of no larger request. */
 export const importRequestsMax = 100;
 
-export function writeRequestsMax({ isImport }: { readonly isImport?: boolean }): number {
-  return isImport === true ? importRequestsMax : batchWriteRequestsMax;
+export function writeRequestsMax({ importId }: { readonly importId?: string | undefined }): number {
+  return importId === undefined ? batchWriteRequestsMax : importRequestsMax;
 }
 export const batchBytesMax = 16 * 1024 * 1024;
 

@@ -101,6 +101,7 @@ function parse(input: unknown, context: ParseContext): ControlPlan {
         }),
     ...(streamView === undefined ? {} : { streamView }),
     ...(newIndexes.length === 0 ? {} : { newIndexes }),
+    ...(context.importId === undefined ? {} : { importId: context.importId }),
   };
   return {
     kind: "control",

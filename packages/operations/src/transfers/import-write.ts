@@ -1,11 +1,15 @@
 // The command by which an import stores several items with one log entry. It is a PutItem of the first item with one
 // more member, so that a node of version 0.8 stores that item and ignores the rest.
 import { compareBytes } from "@azimuth/foundation/bytes.ts";
+import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { PutItemCommand } from "../items/put-item.ts";
-import type { ItemPosition, Outcome, WriteCommand } from "../operation.ts";
+import type { ItemPosition, Outcome, ParseContext, WriteCommand } from "../operation.ts";
 
-/** The request header that marks a BatchWriteItem of `azimuth import`. Other servers ignore it. */
+/** The header with which a run of `azimuth import` names itself in its requests. Other servers ignore it. */
 export const importHeader = "x-azimuth-import";
+const importIdLengthMax = 64;
+/** The time after a table's creation in which its import may write without limits. */
+const importMsMax = 24 * 3_600_000;
 
 export interface ImportedItem {
   readonly position: ItemPosition;
@@ -25,6 +29,17 @@ export interface ImportWriteOutcome extends Outcome {
    * absent if the command was executed as a PutItem of the first item, as version 0.8 always does.
    */
   readonly stored?: number;
+}
+
+export function importIdOf(headers: Readonly<Record<string, string | undefined>>): string | undefined {
+  const id = headers[importHeader];
+  return id !== undefined && id.length <= importIdLengthMax ? id : undefined;
+}
+
+/** Returns whether a request belongs to the import that has created the table. */
+export function isImportInto(table: TableDefinition, { importId, now = 0 }: ParseContext): boolean {
+  const isOwn = importId !== undefined && table.importId === importId;
+  return isOwn && now < table.createdAt + importMsMax && table.global === undefined;
 }
 
 export function isImportWrite(command: WriteCommand): command is ImportWrite {

@@ -17,7 +17,7 @@ import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
 import type { Plan } from "@azimuth/operations/plan.ts";
 import { rejectStrongTables } from "@azimuth/operations/replication/strong-errors.ts";
-import { importHeader } from "@azimuth/operations/transfers/import-write.ts";
+import { importIdOf } from "@azimuth/operations/transfers/import-write.ts";
 import { admitRequest } from "../admission.ts";
 import { executePlan } from "./execute-plan.ts";
 import { parseRequest } from "../lenient-tables.ts";
@@ -146,13 +146,12 @@ function authorizeAndPlan(call: Call, admitted: AdmittedRequest): Plan {
     if (table !== undefined && !requestState.planned.includes(table)) requestState.planned.push(table);
     return table;
   };
-  const isImport = operation.name === "BatchWriteItem" && request.headers[importHeader] !== undefined;
   const context = {
     ...deps.parseContext,
     now: deps.clock.wallNow(),
     host: request.headers["host"],
     findTable,
-    isImport,
+    importId: importIdOf(request.headers),
   };
   return inSpan(call, "authorize", () => {
     const plan = parseBounded(() =>

@@ -1,7 +1,7 @@
 // Tests under which number a node is known when it registers: a number stands for one data directory.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { decideRegisterNode } from "../src/decide/node.ts";
+import { decideRegisterNode, decideRequireProtocol } from "../src/decide/node.ts";
 import { putMeta } from "../src/state/control-records.ts";
 import { ControlState } from "../src/state/control-state.ts";
 
@@ -24,4 +24,36 @@ test("a node keeps its number with its disk, gets another with an empty one, and
   assert.equal(state.nodes.get(7)?.endpoint, "host:2");
   assert.deepEqual([register("new"), retired()], [8, [7]]);
   assert.deepEqual([register("old"), retired()], [7, [8]], "the disk was not lost");
+});
+
+test("once a version is required, an earlier one can neither return nor join", () => {
+  const state = new ControlState();
+  state.apply([putMeta({ clusterId: "c", createdAt: 0, nextNode: 1, nextTable: 1, nextPartition: 1, founders: [] })]);
+  const register = (name: string, protocol: number) => {
+    const command = {
+      operation: "RegisterNode",
+      name,
+      zone: "a",
+      endpoint: "x:1",
+      incarnation: name,
+      protocol,
+    } as const;
+    const { effects, outcome } = decideRegisterNode(state, command);
+    state.apply(effects);
+    return outcome;
+  };
+  const require = () =>
+    state.apply(decideRequireProtocol(state, { operation: "RequireProtocol", protocol: 3 }).effects);
+  register("node-1", 3);
+  register("node-2", 1);
+  require();
+  assert.equal(register("node-1", 1).refused, undefined, "an upgrade that is not complete can be rolled back");
+  for (const name of ["node-1", "node-2"]) register(name, 3);
+  require();
+  for (const name of ["node-2", "node-3"]) {
+    const { refused } = register(name, 1);
+    assert.equal(refused?.type, "InvalidNode");
+    assert.match(refused.message, /start it with the version of the others/);
+  }
+  assert.deepEqual([register("node-2", 3).node?.protocolMin, register("node-3", 3).node?.protocolMin], [3, 3]);
 });

@@ -62,7 +62,7 @@ export interface PartitionDeps {
 export interface IndexDeps {
   /** Returns the index partition that holds a key; undefined if this node's cluster map has none. */
   locate(indexId: number, token: string, key: Uint8Array): number | undefined;
-  /** Returns whether every node reads packed records of the queue. If absent, none is packed. */
+  /** Returns whether only nodes that read packed records of the queue can be members. If absent, none is packed. */
   mayPack?(): boolean;
   /**
    * Sends a batch to the leader of an index partition. `done` runs once, with true if the batch was applied, and with

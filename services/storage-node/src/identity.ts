@@ -6,12 +6,18 @@
 // initial members for their identities. If each is as new as itself, or founded the cluster together with this very
 // incarnation, it takes its position in the list as its number; if any founded it without this incarnation, the cluster
 // exists already and this node joins.
+import { protocolVersion } from "@azimuth/cluster/map/key-splits.ts";
 import { assert } from "@azimuth/foundation/assert.ts";
 import { fromUtf8, utf8 } from "@azimuth/foundation/bytes.ts";
 import type { Member } from "@azimuth/foundation/members.ts";
 import type { Files } from "@azimuth/storage/files.ts";
 
 const fileName = "identity.json";
+/**
+ * The end of the stored cluster name in a directory with `protocolMin`. Version 0.8 does not know that member, but it
+ * refuses the directory of another cluster with an error that shows the name.
+ */
+const newerVersionNote = " (written by a version of Azimuth after 0.8: start that version again)";
 
 export interface Identity {
   readonly cluster: string;
@@ -23,6 +29,8 @@ export interface Identity {
   readonly foundedWith: Readonly<Record<string, string>>;
   /** The replica of the control plane that is durably here, or was; absent before there was one. */
   readonly controlReplica?: number | undefined;
+  /** The greatest NodeRecord.protocolMin that the node has seen. */
+  readonly protocolMin?: number;
 }
 
 /** A node's response to "identify". */
@@ -35,7 +43,11 @@ export function loadIdentity(files: Files, fresh: { cluster: string; name: strin
     saveIdentity(files, identity);
     return identity;
   }
-  const identity = JSON.parse(fromUtf8(stored)) as Identity;
+  const parsed = JSON.parse(fromUtf8(stored)) as Identity;
+  if ((parsed.protocolMin ?? 0) > protocolVersion) {
+    throw new Error("this data directory was written by a newer version of Azimuth: start that version again");
+  }
+  const identity = { ...parsed, cluster: parsed.cluster.replace(newerVersionNote, "") };
   if (identity.cluster !== fresh.cluster || identity.name !== fresh.name) {
     throw new Error(
       `this data directory belongs to ${identity.name} of cluster ${identity.cluster}, ` +
@@ -46,7 +58,8 @@ export function loadIdentity(files: Files, fresh: { cluster: string; name: strin
 }
 
 export function saveIdentity(files: Files, identity: Identity): void {
-  files.writeAtomically(fileName, utf8(`${JSON.stringify(identity)}\n`));
+  const cluster = identity.protocolMin === undefined ? identity.cluster : `${identity.cluster}${newerVersionNote}`;
+  files.writeAtomically(fileName, utf8(`${JSON.stringify({ ...identity, cluster })}\n`));
 }
 
 export type FoundingVerdict =

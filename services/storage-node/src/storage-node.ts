@@ -31,6 +31,7 @@ import { ClusterConnection } from "@azimuth/cluster/connection.ts";
 import { ExpiredCounts } from "@azimuth/cluster/expired-counts.ts";
 import type { ControlResult } from "@azimuth/cluster/control/control-client.ts";
 import { executeInstruction, instructionTopic } from "@azimuth/cluster/control/instructions.ts";
+import { requiredProtocol } from "@azimuth/cluster/map/key-splits.ts";
 import { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
 import { createNodeNames, nodesKnownTo, type NodeNames } from "@azimuth/cluster/map/node-names.ts";
 import { nodeReportTopic, type NodeReport } from "@azimuth/cluster/control/node-report.ts";
@@ -322,6 +323,7 @@ class NodeProcess implements StorageNode {
       partitions: this.#partitions,
       identity: () => this.#identity,
       opened: () => this.#opened,
+      controlClient: () => this.#connection.controlClient,
       saveIdentity: (identity) => this.#saveIdentity(identity),
       sendToNode: (node, message) => this.#sendToNode(node, message),
       refreshMap: (done) => this.#refreshMap(done),
@@ -344,6 +346,8 @@ class NodeProcess implements StorageNode {
     if (this.#opened === undefined) return;
     const { control, replicas, idleReports, housekeeping } = this.#opened;
     this.#storedMap.saveSoon();
+    const protocolMin = requiredProtocol(this.#follower.nodes());
+    if (protocolMin > (this.#identity.protocolMin ?? 0)) this.#saveIdentity({ ...this.#identity, protocolMin });
     this.#versions.noteNodes(this.#follower.nodes());
     control.follow();
     replicas.reconcile(this.#follower);

@@ -1,8 +1,11 @@
 // Tests when a new node founds a cluster and when it joins one.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { protocolVersion } from "@azimuth/cluster/map/key-splits.ts";
+import { fromUtf8 } from "@azimuth/foundation/bytes.ts";
 import type { Member } from "@azimuth/foundation/members.ts";
-import { decideFounding, type IdentifyResponse, type Identity } from "../src/identity.ts";
+import type { Files } from "@azimuth/storage/files.ts";
+import { decideFounding, loadIdentity, saveIdentity, type IdentifyResponse, type Identity } from "../src/identity.ts";
 
 const members: readonly Member[] = [1, 2, 3].map((number) => ({
   name: `node-${number}`,
@@ -50,4 +53,20 @@ test("a node whose disk was lost joins: the founders knew another incarnation", 
 
 test("a node that is no initial member joins", () => {
   assert.deepEqual(decideFounding({ ...own, name: "node-9" }, members, answers()), { kind: "join" });
+});
+
+test("a directory that needs a version is refused by the earlier ones, which are told what to start", () => {
+  let stored: Uint8Array = new Uint8Array(0);
+  const files = { readWhole: () => stored, writeAtomically: (_name: string, bytes: Uint8Array) => (stored = bytes) };
+  const reopen = (identity: Identity): Identity => {
+    saveIdentity(files as unknown as Files, identity);
+    return loadIdentity(files as unknown as Files, own);
+  };
+  // Version 0.8 compares this name with its own, and prints it if they differ.
+  const storedName = (): string => (JSON.parse(fromUtf8(stored)) as Identity).cluster;
+  assert.deepEqual([reopen(own), storedName()], [own, "c"]);
+  const marked = { ...own, protocolMin: protocolVersion };
+  assert.deepEqual(reopen(marked), marked);
+  assert.match(storedName(), /^c .*after 0\.8: start that version again/);
+  assert.throws(() => reopen({ ...own, protocolMin: protocolVersion + 1 }), /newer version.*start that version again/);
 });

@@ -64,7 +64,7 @@ test("a split of an index partition that group 0 has not recorded is learned fro
     zone: "az-1",
     refreshMap: () => assert.fail("group 0 is away"),
   });
-  const sender = createIndexSender({ clock, dispatcher, routes });
+  const sender = createIndexSender({ clock, dispatcher, routes, controlClient: { send: () => {} } });
   const command: IndexWriteCommand = { indexId: 8, source: 5, changes: [] };
   const taken: boolean[] = [];
   const deliver = (): void => {

@@ -27,17 +27,23 @@ test("an earlier router delays splits within a key until it has been gone for a 
   assert.equal(versions.isOutdated("other"), false);
 });
 
-test("index changes are packed only when every node that may return can read them", () => {
-  const mayPack = (...nodes: readonly object[]) =>
-    createIndexSender({ routes: { nodes: () => nodes } } as unknown as IndexSenderDeps).mayPack?.();
+test("index changes are packed only once the control plane requires a version that reads them", () => {
+  const check = (...nodes: readonly object[]) => {
+    const sent: object[] = [];
+    const { mayPack } = createIndexSender({
+      clock: { now: () => 0, defer: (run: () => void) => run() },
+      controlClient: { send: (command: object) => sent.push(command) },
+      routes: { nodes: () => nodes },
+    } as unknown as IndexSenderDeps);
+    return [mayPack!() || mayPack!(), sent.length];
+  };
   const current = { protocol: protocolVersion };
-  assert.deepEqual(
-    [
-      mayPack(current, current),
-      mayPack(current, { protocol: 1 }),
-      mayPack(current, {}),
-      mayPack(current, { retired: true }),
-    ],
-    [true, false, false, true],
-  );
+  const required = { ...current, protocolMin: protocolVersion };
+  assert.deepEqual(check(current, current), [false, 1]);
+  assert.deepEqual(check(current, { retired: true, state: "down" }), [false, 1]);
+  assert.deepEqual(check(current, { protocol: 1 }), [false, 0]);
+  assert.deepEqual(check(current, {}), [false, 0]);
+  assert.deepEqual(check(current, { ...current, state: "down" }), [false, 0]);
+  assert.deepEqual(check(required, { ...required, state: "down" }), [true, 0]);
+  assert.deepEqual(check(required, { ...required, protocol: 1 }), [false, 0]);
 });

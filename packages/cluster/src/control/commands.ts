@@ -114,6 +114,12 @@ export interface ArchiveEncryptedCommand {
   readonly operation: "ArchiveEncrypted";
 }
 
+/** Raises NodeRecord.protocolMin, before a format is first written. It is ignored unless all nodes run and read it. */
+export interface RequireProtocolCommand {
+  readonly operation: "RequireProtocol";
+  readonly protocol: number;
+}
+
 /** Removes some of the deleted tables that are kept for their streams. Repeat it until no table is left. */
 export interface DropDeletedTablesCommand {
   readonly operation: "DropDeletedTables";
@@ -262,6 +268,7 @@ export type ControlCommand =
   | ReleaseStopCommand
   | ForgetNodeCommand
   | ArchiveEncryptedCommand
+  | RequireProtocolCommand
   | CreateCredentialCommand
   | DeleteCredentialCommand
   | ChangeAccountCommand

@@ -23,6 +23,7 @@ const operations: Readonly<Record<ControlRequest["operation"], true>> = {
   SetResourcePolicy: true,
   Bootstrap: true,
   ArchiveEncrypted: true,
+  RequireProtocol: true,
   DropDeletedTables: true,
   TableEvent: true,
   IndexEvent: true,

@@ -30,6 +30,8 @@ export interface NodeRecord {
   readonly retired?: boolean;
   /** The `protocolVersion` with which the node last registered (key-splits.ts). Absent for 0. */
   readonly protocol?: number;
+  /** The earliest `protocolVersion` that can read what the node may be sent. It is the same for all nodes. */
+  readonly protocolMin?: number;
 }
 
 export interface PartitionRecord {

@@ -32,3 +32,14 @@ export function hasOutdatedNode(nodes: Iterable<NodeRecord>, version = keySplits
   for (const { retired, protocol = 0 } of nodes) if (retired !== true && protocol < version) return true;
   return false;
 }
+
+/** Returns the earliest version that may join the cluster or return to it. */
+export function requiredProtocol(nodes: Iterable<NodeRecord>): number {
+  return Math.max(0, ...Array.from(nodes, ({ protocolMin = 0 }) => protocolMin));
+}
+
+/** Returns whether a version may become required. A node that is down could be rolled back before it learns of that. */
+export function mayRequireProtocol(nodes: Iterable<NodeRecord>, version: number): boolean {
+  const members = [...nodes].filter(({ retired }) => retired !== true);
+  return !hasOutdatedNode(members, version) && members.every(({ state }) => state !== "down");
+}

@@ -15,6 +15,7 @@ import {
   decideBootstrap,
   decideForgetNode,
   decideRegisterNode,
+  decideRequireProtocol,
   decideSetNodeState,
 } from "./node.ts";
 import {
@@ -55,6 +56,8 @@ function decideByOperation(state: ControlState, command: ControlCommand, context
       return decideBootstrap(state, command, context);
     case "ArchiveEncrypted":
       return decideArchiveEncrypted(state);
+    case "RequireProtocol":
+      return decideRequireProtocol(state, command);
     case "CreateTable":
       return decideCreateTable(state, command, context);
     case "DeleteTable":

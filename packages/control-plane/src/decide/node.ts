@@ -10,10 +10,12 @@ import { probe } from "@azimuth/foundation/probe.ts";
 import { firstToken, lastToken } from "@azimuth/placement/token.ts";
 import { nodeOfReplica, replicaIdsPerGeneration } from "@azimuth/replication/host-api.ts";
 import { controlGroup, type NodeRecord } from "@azimuth/cluster/map/cluster-map.ts";
+import { mayRequireProtocol, requiredProtocol } from "@azimuth/cluster/map/key-splits.ts";
 import type {
   BootstrapCommand,
   ForgetNodeCommand,
   RegisterNodeCommand,
+  RequireProtocolCommand,
   SetNodeStateCommand,
 } from "@azimuth/cluster/control/commands.ts";
 import { putMeta, putNode, putPartition, type ControlEffect } from "../state/control-records.ts";
@@ -60,6 +62,13 @@ export function decideBootstrap(
 }
 
 export function decideRegisterNode(state: ControlState, command: RegisterNodeCommand): ControlDecision {
+  if ((command.protocol ?? 0) < requiredProtocol(state.nodes.values())) {
+    // NodeNotFound would make a node with --rejoin delete its data.
+    return refused(
+      "InvalidNode",
+      `the cluster has data that the version of ${command.name} cannot read; start it with the version of the others`,
+    );
+  }
   const known = [...state.nodes.values()].find(
     (node) => node.name === command.name && node.incarnation === command.incarnation,
   );
@@ -104,7 +113,9 @@ function decideNewNode(
     return refused("LimitExceededException", `a cluster has at most ${replicaIdsPerGeneration - 1} node numbers`);
   }
   const { name, zone, endpoint, incarnation } = command;
-  const node: NodeRecord = { number, name, zone, endpoint, incarnation, state: "up", ...protocolOf(command) };
+  const protocolMin = requiredProtocol(state.nodes.values());
+  const protocols = { ...protocolOf(command), ...(protocolMin === 0 ? {} : { protocolMin }) };
+  const node: NodeRecord = { number, name, zone, endpoint, incarnation, state: "up", ...protocols };
   const effects: ControlEffect[] = [
     putNode(node),
     putMeta(
@@ -135,6 +146,11 @@ export function decideSetNodeState(state: ControlState, command: SetNodeStateCom
   }
   const changed = { ...node, state: command.state };
   return { effects: [putNode(changed)], outcome: { node: changed } };
+}
+
+export function decideRequireProtocol({ nodes }: ControlState, { protocol }: RequireProtocolCommand): ControlDecision {
+  if (requiredProtocol(nodes.values()) >= protocol || !mayRequireProtocol(nodes.values(), protocol)) return ignored;
+  return { effects: Array.from(nodes.values(), (node) => putNode({ ...node, protocolMin: protocol })), outcome: {} };
 }
 
 /** Records that the archive is encrypted. */

@@ -7,6 +7,7 @@ import { defaultPartitionBytesMax } from "@azimuth/capacity/size-split.ts";
 import type { ExpiredCounts } from "@azimuth/cluster/expired-counts.ts";
 import { createDispatcher, type BatchDispatcher, type Dispatcher } from "@azimuth/cluster/delivery/dispatch.ts";
 import { instructionTopic } from "@azimuth/cluster/control/instructions.ts";
+import type { ControlClient } from "@azimuth/cluster/control/control-client.ts";
 import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
 import type { NodeNames } from "@azimuth/cluster/map/node-names.ts";
 import { nodeReportTopic } from "@azimuth/cluster/control/node-report.ts";
@@ -58,6 +59,7 @@ export interface NodeContext {
   /** Undefined if gray failures are not masked. */
   readonly relays: RelayingTransport | undefined;
   readonly requester: Requester;
+  readonly controlClient: () => ControlClient;
   readonly follower: MapFollower;
   /** The map for routing to other nodes' replicas. */
   readonly routes: MapFollower;
@@ -344,7 +346,13 @@ function wireReplicas(
       isEnforced: (table) => isEnforced(table, capacity),
       metered: (partition) => context.opened()?.idleReports.drop(partition),
     },
-    indexes: createIndexSender({ clock, dispatcher, routes: context.routes, lag }),
+    indexes: createIndexSender({
+      clock,
+      dispatcher,
+      controlClient: context.controlClient(),
+      routes: context.routes,
+      lag,
+    }),
     fullDisks: (partition, growth) => context.opened()?.diskGuard?.rejection(partition, growth),
     changed: () => reporter.soon(),
     noteSplit: (split) => context.opened()?.scrubber.participant.noteSplit(split),

@@ -34,6 +34,11 @@ export function parseWords(set: CommandSet, words: readonly string[]): ParsedLin
   if (command.program === "required" && hasKnownFlags && args.length > 0) throw misplacedProgram(command);
   const bare = split.flags.find((flag) => findFlag(command, flag)?.value !== undefined);
   if (bare !== undefined) throw new UsageError(`${bare} needs a value: ${bare} ${findFlag(command, bare)?.value}`);
+  // commander would take a negative number for an argument, which `args` lacks.
+  const negative = split.flags.find((flag) => /^-\.?\d/.test(flag));
+  if (negative !== undefined) {
+    throw new UsageError(`Unknown option ${negative}. Write -- before the arguments if one is negative`);
+  }
   const ignored = split.flags.filter((flag) => isIgnored(set, command, flag));
   const flags = readFlags(set, command, [...split.flags.filter((flag) => !ignored.includes(flag)), "--", ...args]);
   const warnings = ignored.map((flag) => `${nameOf(flag)} has no effect on \`${command.name}\`.`);
@@ -98,7 +103,6 @@ function explain(set: CommandSet, command: CommandDefinition, error: CommanderEr
     return `Too many arguments. ${meant === undefined ? "" : `${meant} `}${usage}`;
   }
   if (error.code !== "commander.unknownOption") return error.message.replace(/^error: /, "");
-  if (/^-\.?\d/.test(quoted)) return `Unknown option ${quoted}. Write -- before the arguments if one is negative`;
   const flag = nameOf(quoted);
   if (findFlag(command, flag) !== undefined) return `${flag} takes no value`;
   const all = set.commands.filter((each) => findFlag(each, flag) !== undefined).map(({ name }) => name);

@@ -45,7 +45,8 @@ test("a cluster of `azimuth run` without the test's tables is an error that name
 
 test("fault search finds the bug in a test, and spares its fixtures", { skip }, async () => {
   const { results, output } = await searchWrites(javaClient, template, [
-    ...surefire,
+    // Surefire refuses arguments for a JVM that it does not start.
+    ...surefire.filter((word) => !word.startsWith("-DargLine")),
     "-DforkCount=0",
     "-Dtest=SearchSubjectTest",
   ]);

@@ -37,6 +37,7 @@ COPY deploy/kubernetes deploy/kubernetes
 COPY deploy/dynamodb-local deploy/dynamodb-local
 COPY scripts/find-sources.cjs scripts/
 COPY docker-compose.yml ./
+RUN node services/console/src/page-build/real-build.ts services/console/built-page
 RUN install -d -o node -g node /data /cache /archive /files /tls /credentials /tables
 # `docker exec CONTAINER azimuth status` finds the cluster in the default data directory.
 RUN ln -s /data data && ln -s /azimuth/deploy/compose/azimuth /usr/local/bin/azimuth

@@ -175,8 +175,7 @@ async function buildPackage(esbuild) {
     recursive: true,
     filter: (path) => basename(path) !== "__pycache__",
   });
-  cpSync(join(root, "services", "console", "page"), join(target, "page"), { recursive: true });
-  const files = [...results.flatMap(({ metafile }) => Object.keys(metafile.inputs)), ...(await writeLab(esbuild))];
+  const files = [...results.flatMap(({ metafile }) => Object.keys(metafile.inputs)), ...(await writePages(esbuild))];
   writeFileSync(join(target, "licences.txt"), licencesOf(files));
 }
 
@@ -186,20 +185,29 @@ function libraryEntries(format) {
   return { format, entryPoints, external: ["vitest", "@jest/globals"] };
 }
 
-/** Writes dist/lab and the grader of its hand-in files, and returns their sources. The builder is compiled first. */
-async function writeLab(esbuild) {
-  const outfile = join(target, "build-lab.cjs");
-  const entryPoints = [join(root, "tools", "lab", "src", "build", "build-lab.ts")];
+/** Writes dist/page, dist/lab and the grader of the lab's hand-in files, and returns their sources. */
+async function writePages(esbuild) {
+  const { buildPage } = await loadBuilder(esbuild, "services/console/src/page-build/build-page.ts");
+  const { buildLab, buildGrader } = await loadBuilder(esbuild, "tools/lab/src/build/build-lab.ts");
+  const [page, lab, grader] = await Promise.all([buildPage(root), buildLab(root), buildGrader(root)]);
+  writeFileSync(join(lib, "grade-hand-in.js"), grader.text);
+  for (const [folder, { files }] of Object.entries({ page, lab })) {
+    mkdirSync(join(target, folder));
+    for (const [name, text] of Object.entries(files)) writeFileSync(join(target, folder, name), text);
+  }
+  return [...page.inputs, ...lab.inputs, ...grader.inputs];
+}
+
+/** Compiles a TypeScript module, whose types Node does not strip under node_modules, and loads it. */
+async function loadBuilder(esbuild, source) {
+  const outfile = join(target, `${basename(source, ".ts")}.cjs`);
+  const entryPoints = [join(root, source)];
   const external = ["esbuild", "yaml"];
   const define = { "import.meta.dirname": "__dirname" };
   await esbuild.build({ entryPoints, outfile, bundle: true, platform: "node", target: "node26", external, define });
-  const { buildLab, buildGrader } = from(outfile);
-  const [{ files, inputs }, grader] = await Promise.all([buildLab(root), buildGrader(root)]);
-  writeFileSync(join(lib, "grade-hand-in.js"), grader.text);
+  const builder = from(outfile);
   rmSync(outfile);
-  mkdirSync(join(target, "lab"));
-  for (const [name, text] of Object.entries(files)) writeFileSync(join(target, "lab", name), text);
-  return [...inputs, ...grader.inputs];
+  return builder;
 }
 
 /** Writes the library's self-contained type declarations, once for `import` and once for `require`. */

@@ -37,7 +37,6 @@ function openConsole(directory: string) {
       random: createRealRandom(),
       fetchJson: fetchJsonOf(directory),
       builtInDrills: () => [],
-      pageFile: () => undefined,
       metrics: async () => "",
     },
     { ...readLocalCluster(directory)!, timeoutMs: hangMs, actionTimeoutMs: hangMs },

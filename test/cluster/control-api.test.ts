@@ -430,7 +430,6 @@ test("every route is documented or internal, and every documented one has been c
       random: createSeededRandom("1"),
       fetchJson: () => assert.fail("nothing is sent"),
       builtInDrills: () => [],
-      pageFile: () => undefined,
       metrics: async () => "",
     },
     { cluster: "c", nodes: [], routers: [], agents: [], timeoutMs: 1, actionTimeoutMs: 1 },

@@ -74,20 +74,16 @@ import { FaultMask } from "./incident/fault-mask.ts";
 import { IncidentManager } from "./incident/incident-manager.ts";
 import { incidentReads, withIncidentActions } from "./incident/incident-routes.ts";
 import { recentAttempts } from "./incident/incident-view.ts";
-import { createLabRoute, type LabFiles } from "./lab-route.ts";
 import { withOperationReports } from "./operations/operation-routes.ts";
 import { EndpointWatch } from "./outside/endpoint-watch.ts";
+import { pageRoutes, type PageDeps } from "./page-routes.ts";
 import { sendRequest, ServiceAccess } from "./service-access.ts";
 import { withReachableEndpoints } from "./sharing/reachable-endpoints.ts";
 import { serveRoutes, type ConsoleHandler, type Route } from "./sharing/route-table.ts";
 import { SignalWatch } from "./signals/signal-watch.ts";
 import { Tour } from "./tour/tour.ts";
 
-export interface ConsoleDeps extends DrillManagerDeps, DeclaredTablesDeps {
-  /** Returns a file of the page by its name, or undefined if there is none. */
-  readonly pageFile: (name: string) => Uint8Array | undefined;
-  /** The lab's files. Without them, /lab/ is not served. */
-  readonly labFiles?: LabFiles;
+export interface ConsoleDeps extends DrillManagerDeps, DeclaredTablesDeps, PageDeps {
   /** Returns the files of the built-in mystery incidents. */
   readonly builtInIncidents?: () => readonly DrillText[];
   /** The means to run experiments. Without them, none is offered. */
@@ -112,13 +108,6 @@ export interface ConsoleConfig extends Sources {
 /** The row limit of the heat map. More rows cannot be told apart on a screen. */
 const heatRowsMax = 64;
 const awakeTickMs = 1_000;
-
-const contentTypes: Readonly<Record<string, string>> = {
-  html: "text/html; charset=utf-8",
-  css: "text/css; charset=utf-8",
-  js: "text/javascript; charset=utf-8",
-  svg: "image/svg+xml",
-};
 
 /** The security headers: the page may load only resources of its own origin. */
 export const pageHeaders = {
@@ -326,17 +315,6 @@ function namedRoutes(reads: Readonly<Record<string, Route>>, actions: Actions): 
   ]);
 }
 
-function pageRoutes(deps: ConsoleDeps): Readonly<Record<string, Route>> {
-  const lab = deps.labFiles && createLabRoute(deps.labFiles, contentTypes);
-  const serveLab: Route = (request) => lab?.(request) ?? failure(404, "There is no such page.");
-  return {
-    "GET /": (request) => pageReply(deps, "index.html", request),
-    "GET /*": (request, name) => pageReply(deps, name, request),
-    "GET /lab": serveLab,
-    "GET /lab/*": serveLab,
-  };
-}
-
 /** Creates the watches, and starts them if the console polls in the background. */
 function watchCluster(
   deps: ConsoleDeps & Omit<WatchDeps, "endpoint" | "hosts">,
@@ -425,13 +403,4 @@ async function serveRecords(fetchJson: FetchJson, sources: RecordSources, body: 
 
 function metricsReply(body: string): HttpReply {
   return { status: 200, body, contentType: "text/plain; version=0.0.4; charset=utf-8" };
-}
-
-function pageReply(deps: ConsoleDeps, name: string, { isGuest }: HttpRequest): HttpReply {
-  const file = /^[a-z0-9-]+\.[a-z]+$/.test(name) ? deps.pageFile(name) : undefined;
-  const contentType = contentTypes[name.slice(name.lastIndexOf(".") + 1)];
-  if (file === undefined || contentType === undefined) return failure(404, "There is no such page.");
-  if (isGuest !== true || name !== "index.html") return { status: 200, body: file, contentType };
-  const marked = new TextDecoder().decode(file).replace("<body>", '<body class="is-guest">');
-  return { status: 200, body: marked, contentType };
 }

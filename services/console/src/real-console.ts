@@ -1,10 +1,8 @@
 // Starts the console in its own or a shared process (a host, see process-host.ts in packages/operator): creates the
 // real dependencies for createConsole and serves until it is asked to stop. Its flags are in arguments.ts. The metrics
 // library is loaded at the first scrape.
-import { execFile } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
-import { promisify } from "node:util";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { isLoopback } from "@azimuth/foundation/operators-port.ts";
 import { createRealRandom } from "@azimuth/foundation/real-random.ts";
@@ -27,13 +25,12 @@ import type { DrillText } from "./drill-manager.ts";
 import { createSimulateCommand } from "./experiments/real-simulate-command.ts";
 import { openHistoryStore } from "./history/real-history-store.ts";
 import { followPlan, type PlanFile } from "./planned-nodes.ts";
+import { labFiles, pageFiles } from "./real-page-files.ts";
 import { readGivenSecrets } from "./sharing/real-given-secrets.ts";
 
 /** On a busy machine a healthy process may take a second. */
 const statusTimeoutMs = 2_000;
 const actionTimeoutMs = 30_000;
-const labBuildLimits = { maxBuffer: 32 << 20, timeout: 120_000 };
-const pageDirectory = join(import.meta.dirname, "..", "page");
 /** In a checkout the sources are a folder deeper than in the package (tools/local-cluster/src/installation.ts). */
 const drillsDirectory = join(import.meta.dirname, "..", "..", import.meta.url.endsWith(".ts") ? ".." : "", "drills");
 
@@ -87,7 +84,7 @@ async function start(host: ConsoleHost): Promise<void> {
       clock,
       random: createRealRandom(),
       fetchJson: openFetchJson(host, flags, log),
-      pageFile,
+      pageFiles,
       labFiles,
       builtInDrills: () => simplestFirst(drillsIn(drillsDirectory), "drills"),
       readCpu,
@@ -179,27 +176,6 @@ function planFile(path: string): PlanFile {
 
 function declaredTablesIn(path: string | undefined): readonly TableSetup[] {
   return path !== undefined && existsSync(path) ? (JSON.parse(readFileSync(path, "utf8")) as TableSetup[]) : [];
-}
-
-function pageFile(name: string): Uint8Array | undefined {
-  try {
-    return readFileSync(join(pageDirectory, name));
-  } catch {
-    return undefined;
-  }
-}
-
-/** Returns the lab's files. The npm package ships them; in a checkout a child process builds them from the sources. */
-async function labFiles(): Promise<Record<string, string>> {
-  if (import.meta.url.endsWith(".ts")) {
-    const builder = join(import.meta.dirname, "..", "..", "..", "tools", "lab", "src", "build", "main.ts");
-    // The bundler runs for a second, and would spend a quarter of it on garbage collection.
-    const options = { ...labBuildLimits, env: { ...process.env, GOGC: "off" } };
-    const { stdout } = await promisify(execFile)(process.execPath, [builder, "--json"], options);
-    return JSON.parse(stdout) as Record<string, string>;
-  }
-  const folder = join(import.meta.dirname, "..", "lab");
-  return Object.fromEntries(readdirSync(folder).map((name) => [name, readFileSync(join(folder, name), "utf8")]));
 }
 
 function drillsIn(folder: string): readonly DrillText[] {

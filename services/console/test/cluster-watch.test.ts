@@ -33,7 +33,6 @@ async function statusIntervalSeconds(partitions: number): Promise<number> {
       random: createSeededRandom(1),
       builtInDrills: () => [],
       metrics: async () => "",
-      pageFile: () => undefined,
       background: { log: silentLogger, signal: stopping.signal },
     },
     {

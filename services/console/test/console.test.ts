@@ -33,7 +33,7 @@ function setUp() {
         ...deps,
         fetchJson,
         metrics: async () => "metrics",
-        pageFile: (name) => (name === "index.html" ? new TextEncoder().encode("<html>") : undefined),
+        pageFiles: async () => ({ "index.html": "<html>" }),
       },
       { cluster: "c", nodes: [], routers: [], agents, timeoutMs: 1, actionTimeoutMs: 1 },
     );
@@ -72,7 +72,6 @@ test("a cut names all that is on its other side, or what was asked for, and a he
       ...deps,
       fetchJson,
       metrics: async () => "",
-      pageFile: () => undefined,
     },
     {
       cluster: "c",
@@ -126,7 +125,6 @@ test("a split goes to one node that is healthy, and its response is returned unc
         ...deps,
         fetchJson,
         metrics: async () => "",
-        pageFile: () => undefined,
       },
       { cluster: "c", nodes: parseMembers(members), routers: [], agents: [], timeoutMs: 1, actionTimeoutMs: 1 },
     )({ method: "POST", path: "/api/split", headers: {}, body });
@@ -196,7 +194,6 @@ test("a manual drill runs until its verdict is asked for or for an hour, one at 
       clock: { ...deps.clock, after },
       fetchJson,
       metrics: async () => "",
-      pageFile: () => undefined,
       builtInDrills: () => [
         { name: "one", text: "name: one\ndescription: It rests." },
         { name: "wrong", text: "name: 1: 2" },
@@ -249,7 +246,7 @@ test("a drill elsewhere reads the record of all routers here, and makes them rec
       : { kind: "unreachable", reason: "ECONNREFUSED" };
   };
   const handler = createConsole(
-    { ...deps, fetchJson, metrics: async () => "", pageFile: () => undefined },
+    { ...deps, fetchJson, metrics: async () => "" },
     {
       cluster: "c",
       nodes: [],
@@ -277,7 +274,7 @@ test("a drill elsewhere reads the full logs of three routers, in responses that 
     return { kind: "reply", status: 200, body: { router, run: "1", now: 0, missed: 0, newest: all.length, requests } };
   };
   const handler = createConsole(
-    { ...deps, fetchJson, metrics: async () => "", pageFile: () => undefined },
+    { ...deps, fetchJson, metrics: async () => "" },
     {
       cluster: "c",
       nodes: [],
@@ -312,7 +309,7 @@ test("a request on a table is signed and sent to a router that runs; others are 
     return reply({ __type: "com.amazonaws#ResourceNotFoundException", message: "Not there" }, 400);
   };
   const handler = createConsole(
-    { ...deps, fetchJson, metrics: async () => "", pageFile: () => undefined },
+    { ...deps, fetchJson, metrics: async () => "" },
     {
       cluster: "c",
       nodes: [],
@@ -342,7 +339,6 @@ test("the lab is built once, at its first request, and again only after a failur
       ...deps,
       fetchJson: () => assert.fail("nobody is asked"),
       metrics: async () => "",
-      pageFile: () => new Uint8Array(),
       labFiles: async () => (++builds === 1 ? assert.fail("no bundler") : { "index.html": "the lab" }),
     },
     { cluster: "c", nodes: [], routers: [], agents: [], timeoutMs: 1, actionTimeoutMs: 1 },
@@ -362,7 +358,7 @@ test("a node action is accepted under its standard and its former field name", a
     return { kind: "reply", status: 200, body: {} };
   };
   const handler = createConsole(
-    { ...deps, fetchJson, metrics: async () => "", pageFile: () => undefined },
+    { ...deps, fetchJson, metrics: async () => "" },
     { cluster: "c", nodes: parseMembers("a=z=a:1"), routers: [], agents: [], timeoutMs: 1, actionTimeoutMs: 1 },
   );
   for (const body of [
@@ -377,7 +373,7 @@ test("a node action is accepted under its standard and its former field name", a
 test("the fault catalog is served with each kind's parameters", async () => {
   const fetchJson: FetchJson = () => assert.fail("no process is asked");
   const handler = createConsole(
-    { ...deps, fetchJson, metrics: async () => "", pageFile: () => undefined },
+    { ...deps, fetchJson, metrics: async () => "" },
     { cluster: "c", nodes: [], routers: [], agents: [], timeoutMs: 1, actionTimeoutMs: 1 },
   );
   const { body } = await handler({ method: "GET", path: "/api/fault-kinds", headers: {}, body: undefined });

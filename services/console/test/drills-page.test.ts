@@ -1,7 +1,5 @@
 // Drives the Drills page in Chromium, against a console with a scripted agent and router.
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { test } from "node:test";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
@@ -10,7 +8,7 @@ import { startHttpServer } from "@azimuth/operator/http-server.ts";
 import { parseMembers } from "@azimuth/operator/members.ts";
 import { createConsole, pageHeaders } from "../src/console.ts";
 import { assertAccessible } from "./accessibility.ts";
-import { needsBrowser, openBrowser } from "./browser.ts";
+import { needsBrowser, openBrowser, pageFiles } from "./browser.ts";
 
 const text = `name: long-kill
 description: A <b>zone</b> is down.
@@ -39,7 +37,7 @@ test(
         fetchJson,
         metrics: async () => "",
         builtInDrills: () => [{ name: "long-kill", text }],
-        pageFile: (name) => readFileSync(join(import.meta.dirname, "..", "page", name)),
+        pageFiles,
       },
       {
         cluster: "test",

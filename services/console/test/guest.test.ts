@@ -37,7 +37,7 @@ test("every route is classified once, and the guest login is served or refused a
       random: createSeededRandom("1"),
       builtInDrills: () => [],
       metrics: async () => "",
-      pageFile: () => new Uint8Array(),
+      pageFiles: async () => ({ "index.html": "<body>", "page.js": "" }),
       labFiles: async () => ({ "page.js": "" }),
       fetchJson: async (url) => (sent.push(url), { kind: "unreachable", reason: "ECONNREFUSED" }),
     },

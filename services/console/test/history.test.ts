@@ -47,7 +47,6 @@ function setUp(context: TestContext) {
         random: createSeededRandom(1),
         builtInDrills: () => [],
         metrics: async () => "",
-        pageFile: () => undefined,
         background: { log: silentLogger, signal: stopping.signal },
         history: openHistoryStore(folder, { warn: (message) => void warnings.push(message) }),
         experiments: {

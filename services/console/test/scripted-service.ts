@@ -1,11 +1,10 @@
 // A console without a cluster, whose service and runner the test plays.
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";
 import { parseMembers } from "@azimuth/operator/members.ts";
 import { createConsole } from "../src/console.ts";
+import { pageFiles } from "./browser.ts";
 
 export const setting = { title: "Flaw of the shop", values: ["none", "write-behind", "<b>x</b>"], value: "none" };
 export const members = [1, 2, 3].map((number) => ({
@@ -30,7 +29,7 @@ export function createServiceConsole(clock: Clock, fetchJson = unreachable) {
       builtInDrills: () => [
         { name: "kill", text: "name: kill\nload: { shop: 20 }\nsteps: [{ fault: kill, target: az-1, for: 5s }]" },
       ],
-      pageFile: (name) => readFileSync(join(import.meta.dirname, "..", "page", name)),
+      pageFiles,
     },
     {
       cluster: "test",

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { TraceSpan } from "@azimuth/tracing/trace-types.ts";
-import { linkTo, parseRoute } from "../page/route.js";
+import { linkTo, parseRoute } from "../page/route.ts";
 import { layoutOf, periodAround } from "../page/timeline-layout.js";
 import { foldFailures } from "../page/waterfall.js";
 

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ageText } from "@azimuth/foundation/text/durations.ts";
 import { bytesText } from "@azimuth/foundation/text/sizes.ts";
-import { ageText as pageAgeText, bytesText as pageText } from "../page/words.js";
+import { ageText as pageAgeText, bytesText as pageText } from "../page/words.ts";
 
 test("the page shows a size as the status and the events do", () => {
   for (let power = 0; power <= 52; power++) {

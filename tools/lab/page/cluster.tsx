@@ -1,6 +1,6 @@
 // The picture of the cluster: three zones, each with its clients and router above and its nodes below, and the network
 // between them. A node shows its replicas, and the items of the one whose logs are shown.
-import { markOf } from "@azimuth/console/page/marks.js";
+import { markOf } from "@azimuth/console/page/marks.ts";
 import { defaultZones as zones } from "@azimuth/model/topology.ts";
 import type { View } from "../src/player/player.ts";
 import type { ReplicaState } from "../src/recording/recording.ts";

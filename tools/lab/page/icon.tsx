@@ -1,5 +1,5 @@
 // The icons that the lab shares with the console, and its own for a lock.
-import { icons as shared } from "@azimuth/console/page/marks.js";
+import { icons as shared } from "@azimuth/console/page/marks.ts";
 
 const icons = { ...shared, lock: "M5 11h14v10H5zM8 11V7a4 4 0 0 1 8 0v4" };
 

@@ -1,7 +1,7 @@
 // Formats ages, sizes and numbers for the page.
 
 /** Formats an age exactly as packages/foundation/src/text/durations.ts does. */
-export function ageText(/** @type {number} */ ms) {
+export function ageText(ms: number): string {
   const seconds = Math.max(0, Math.round(ms / 1000));
   if (seconds < 120) return `${seconds} s`;
   return seconds < 7200 ? `${Math.round(seconds / 60)} min` : `${Math.round(seconds / 3600)} h`;
@@ -10,7 +10,7 @@ export function ageText(/** @type {number} */ ms) {
 const byteUnits = ["B", "KB", "MB", "GB", "TB"];
 
 /** Formats a size exactly as packages/foundation/src/text/sizes.ts does. */
-export function bytesText(/** @type {number | null} */ bytes) {
+export function bytesText(bytes: number | null): string {
   if (bytes === null) return "–";
   let power = 0;
   let value = Math.round(bytes);
@@ -22,45 +22,45 @@ export function bytesText(/** @type {number | null} */ bytes) {
 }
 
 /** Returns the count and the noun, in the plural unless the count is 1. */
-export function plural(/** @type {number} */ count, /** @type {string} */ thing) {
+export function plural(count: number, thing: string): string {
   return `${count.toLocaleString("en")} ${thing}${count === 1 ? "" : "s"}`;
 }
 
 /** Formats the time of day in the browser's time zone. */
-export function clockText(/** @type {number} */ at) {
+export function clockText(at: number): string {
   return new Date(at).toLocaleTimeString("en-GB");
 }
 
 /** Formats the time of day with milliseconds. */
-export function instantText(/** @type {number} */ at) {
+export function instantText(at: number): string {
   return `${clockText(at)}.${String(Math.floor(at) % 1000).padStart(3, "0")}`;
 }
 
 /** Rounds up to 1, 2 or 5 times a power of ten, for a scale. */
-export function niceAbove(/** @type {number} */ value) {
+export function niceAbove(value: number): number {
   const power = 10 ** Math.floor(Math.log10(value));
-  return [1, 2, 5, 10].map((step) => step * power).find((step) => step >= value);
+  return [1, 2, 5, 10].map((step) => step * power).find((step) => step >= value) ?? 10 * power;
 }
 
 /** Formats a duration. */
-export function durationText(/** @type {number} */ ms) {
+export function durationText(ms: number): string {
   const seconds = Math.max(0, Math.ceil(ms / 1000));
   if (seconds < 90) return `${seconds} s`;
   return `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, "0")} min`;
 }
 
 /** Formats a latency with two or three digits. */
-export function msText(/** @type {number} */ ms) {
+export function msText(ms: number): string {
   if (ms < 1000) return `${ms < 9.95 ? Number(ms.toFixed(1)) : Math.round(ms)} ms`;
   return `${Number((ms / 1000).toFixed(ms < 10000 ? 1 : 0))} s`;
 }
 
 /** Formats an API timestamp, given in seconds since the epoch. */
-export function dateText(/** @type {number} */ seconds) {
+export function dateText(seconds: number): string {
   return new Date(seconds * 1000).toLocaleString("en-GB");
 }
 
 /** Formats an API constant, such as IN_PROGRESS, as words. */
-export function constantText(/** @type {string} */ constant) {
+export function constantText(constant: string): string {
   return constant.toLowerCase().replaceAll("_", " ");
 }

@@ -1,5 +1,5 @@
-// The icons and state marks that the console and the lab share. They are plain data, so that they can be drawn with the
-// DOM, with Preact or on a canvas (`new Path2D(icons.node)`). In markup, with tokens.css:
+// The icons and state marks that the console and the lab share. They are plain data, so that they can be drawn with
+// Preact or on a canvas (`new Path2D(icons.node)`). In markup, with tokens.css:
 //   <svg class="icon leader" viewBox="0 0 24 24" aria-hidden="true"><path d={icons.leader} /></svg>
 
 /** The outlines of the icons, as SVG paths in a square of 24 units. */
@@ -19,10 +19,12 @@ export const icons = {
   fault: "M13 2L4 14h7l-1 8 9-12h-7z",
 };
 
-/** @typedef {{ icon: keyof typeof icons, severity: "good" | "warn" | "bad" }} Mark */
+export interface Mark {
+  readonly icon: keyof typeof icons;
+  readonly severity: "good" | "warn" | "bad";
+}
 
-/** @type {Record<string, Mark>} */
-const markByState = {
+const markByState: Readonly<Record<string, Mark>> = {
   up: { icon: "up", severity: "good" },
   running: { icon: "up", severity: "good" },
   degraded: { icon: "warning", severity: "warn" },
@@ -40,15 +42,12 @@ const markByState = {
   "cut off": { icon: "cut", severity: "bad" },
 };
 
-/**
- * Returns the mark of a zone's or a process's state. Any state that is not listed, such as "killed", is down.
- * @param {string} state @returns {Mark}
- */
-export function markOf(state) {
-  return Object.hasOwn(markByState, state) ? markByState[state] : { icon: "down", severity: "bad" };
+/** Returns the mark of a zone's or a process's state. Any state that is not listed, such as "killed", is down. */
+export function markOf(state: string): Mark {
+  return Object.hasOwn(markByState, state) ? markByState[state]! : { icon: "down", severity: "bad" };
 }
 
 /** Returns the CSS colour of the zone at an index. */
-export function zoneColour(/** @type {number} */ index) {
+export function zoneColour(index: number): string {
   return `var(--zone-${index % 3})`;
 }

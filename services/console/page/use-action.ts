@@ -1,0 +1,88 @@
+// The only way in which the page writes. An action runs once at a time, never repeats a request by itself, keeps its
+// error for the control that started it, and reloads the queries when it ends.
+import { signal } from "@preact/signals";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import type { RequestOf, ResponseOf, RouteName } from "../src/api/routes.ts";
+import { ApiError, call } from "./client.ts";
+import { reloadQueries } from "./store.ts";
+
+/** Sends a request. It throws an `ApiError` if that fails, which ends the action unless its task catches it. */
+export type Send = <Name extends RouteName>(name: Name, request: RequestOf<Name>) => Promise<ResponseOf<Name>>;
+
+export interface ActionState {
+  /** The name of the action, such as "Kill node-1". */
+  readonly what: string;
+  readonly isPending: boolean;
+  /** The error of the last run, which begins with the action's name. */
+  readonly error: string | undefined;
+  readonly clearError: () => void;
+  /** Repeats, with `force`, a request that the console has refused as unsafe. It is undefined in any other state. */
+  readonly force: (() => void) | undefined;
+}
+
+export interface Action<Arguments extends readonly unknown[]> extends ActionState {
+  /** Runs the task unless it is running, and returns whether it ended without an error. It never rejects. */
+  readonly run: (...given: Arguments) => Promise<boolean>;
+}
+
+interface Progress {
+  readonly isPending: boolean;
+  readonly error?: string;
+  readonly forced?: ((send: Send) => unknown) | undefined;
+}
+
+/** The error of an action whose control was removed while it ran. The shell shows it above the page. */
+export const detachedError = signal<string | undefined>(undefined);
+
+/** `task` may also throw an Error of its own, for example about invalid input. */
+export function useAction<Arguments extends readonly unknown[] = []>(
+  what: string,
+  task: (send: Send, ...given: Arguments) => unknown,
+): Action<Arguments> {
+  const [{ isPending, error, forced }, setProgress] = useState<Progress>({ isPending: false });
+  // State changes only at the next render, and a second click can come before that.
+  const live = useRef({ isRunning: false, isMounted: true }).current;
+  useLayoutEffect(() => () => void (live.isMounted = false), []);
+
+  async function start(steps: (send: Send) => unknown): Promise<boolean> {
+    if (live.isRunning) return false;
+    live.isRunning = true;
+    detachedError.value = undefined;
+    setProgress({ isPending: true });
+    let hasSent = false;
+    let withForce: Progress["forced"];
+    const send: Send = async (name, request) => {
+      hasSent = true;
+      try {
+        return await call(name, request);
+      } catch (failure) {
+        const isUnsafe = failure instanceof ApiError && failure.body["isUnsafe"] === true;
+        if (isUnsafe) withForce = (again) => again(name, Object.assign({}, request, { force: true }));
+        throw failure;
+      }
+    };
+    try {
+      await steps(send);
+      setProgress({ isPending: false });
+      return true;
+    } catch (failure) {
+      const isInDoubt = hasSent && failure instanceof ApiError && failure.status === undefined;
+      const text = `${what}: ${(failure as Error).message}${isInDoubt ? " The request may have been applied." : ""}`;
+      if (live.isMounted) setProgress({ isPending: false, error: text, forced: withForce });
+      else detachedError.value = text;
+      return false;
+    } finally {
+      live.isRunning = false;
+      if (hasSent) reloadQueries();
+    }
+  }
+
+  return {
+    what,
+    isPending,
+    error,
+    run: (...given) => start((send) => task(send, ...given)),
+    clearError: () => setProgress({ isPending: live.isRunning }),
+    force: forced && (() => void start(forced)),
+  };
+}

@@ -1,24 +1,12 @@
 // Formats ages, sizes and numbers for the page.
+import { ageText } from "@azimuth/foundation/text/durations.ts";
+import { bytesText as knownBytesText } from "@azimuth/foundation/text/sizes.ts";
 
-/** Formats an age exactly as packages/foundation/src/text/durations.ts does. */
-export function ageText(ms: number): string {
-  const seconds = Math.max(0, Math.round(ms / 1000));
-  if (seconds < 120) return `${seconds} s`;
-  return seconds < 7200 ? `${Math.round(seconds / 60)} min` : `${Math.round(seconds / 3600)} h`;
-}
+export { ageText };
 
-const byteUnits = ["B", "KB", "MB", "GB", "TB"];
-
-/** Formats a size exactly as packages/foundation/src/text/sizes.ts does. */
+/** Formats a size, or a dash if it is unknown. */
 export function bytesText(bytes: number | null): string {
-  if (bytes === null) return "–";
-  let power = 0;
-  let value = Math.round(bytes);
-  while (value >= 1024 && power < byteUnits.length - 1) {
-    power += 1;
-    value = Math.round((10 * bytes) / 1024 ** power) / 10;
-  }
-  return `${value} ${byteUnits[power]}`;
+  return bytes === null ? "–" : knownBytesText(bytes);
 }
 
 /** Returns the count and the noun, in the plural unless the count is 1. */

@@ -1,6 +1,5 @@
 // Formats durations for people. Each function takes milliseconds, and has the precision that its readers need.
 // The reports of drills use `durationText` of the harness, which stands beside the parser of their durations.
-// The console's page cannot import this file, so it has a copy of `ageText` in words.js, which a test compares with it.
 
 /** Formats a time in a trace to the millisecond, as "1.250 s". */
 export function exactSecondsText(ms: number): string {

@@ -1,6 +1,5 @@
 // Formats a size for people, so that the status, the events and the messages show the same size in the same way.
 // The units are those of DynamoDB's quotas and of options such as --partition-mb, which are powers of 1,024.
-// The console's page cannot import this file, so it has a copy in words.js, which a test compares with it.
 
 const units = ["B", "KB", "MB", "GB", "TB"];
 

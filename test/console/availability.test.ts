@@ -5,7 +5,7 @@ import { DynamoDB } from "@aws-sdk/client-dynamodb";
 import { statusTable } from "@azimuth/cli/cluster/status-table.ts";
 import { startCluster } from "@azimuth/cli/start-cluster.ts";
 import type { ClusterNow } from "@azimuth/console/cluster-watch.ts";
-import { pictureOf } from "@azimuth/console/page/picture.js";
+import { pictureOf } from "@azimuth/console/page/cluster/picture.ts";
 import type { DrillVerdict } from "@azimuth/drills/judge/drill-verdict.ts";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import { createTable } from "../cluster/load.ts";

@@ -12,8 +12,8 @@ import { ClusterLogger } from "@azimuth/console/health/cluster-logger.ts";
 import { FaultHistoryReader } from "@azimuth/console/fault-history.ts";
 import { OutsideFaultLog } from "@azimuth/console/outside-fault-log.ts";
 import { EndpointWatch } from "@azimuth/console/outside/endpoint-watch.ts";
-import { pictureOf } from "@azimuth/console/page/picture.js";
-import { linksOf, zoneState } from "@azimuth/console/page/topology.js";
+import { pictureOf } from "@azimuth/console/page/cluster/picture.ts";
+import { linksOf, zoneState } from "@azimuth/console/page/cluster/topology.ts";
 import { EventLog } from "@azimuth/console/event-log.ts";
 import { PartitionWatch } from "@azimuth/console/outside/partition-watch.ts";
 

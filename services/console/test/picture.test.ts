@@ -8,8 +8,8 @@ import type { Fault } from "@azimuth/faults/fault.ts";
 import { serializeFault } from "@azimuth/faults/legacy-names.ts";
 import type { OutsideFault } from "@azimuth/faults/outside-fault.ts";
 import type { ClusterStatus, NodeState, PartitionView, ReplicaView } from "@azimuth/operator/cluster-status.ts";
-import { filterTables, pictureOf, rateText } from "../page/picture.js";
-import { linksOf, networkKinds, processState, zoneState } from "../page/topology.js";
+import { filterTables, pictureOf, rateText } from "../page/cluster/picture.ts";
+import { linksOf, networkKinds, processState, zoneState } from "../page/cluster/topology.ts";
 
 function partition(group: number, table: string | null, leader: string | null, items = 10): PartitionView {
   return {

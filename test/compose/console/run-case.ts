@@ -2,7 +2,7 @@
 // the two. The header comes from the page's own module.
 import { setTimeout as wait } from "node:timers/promises";
 import type { ClusterHistory, ClusterNow } from "@azimuth/console/cluster-watch.ts";
-import { pictureOf } from "@azimuth/console/page/picture.js";
+import { pictureOf } from "@azimuth/console/page/cluster/picture.ts";
 import type { DrillVerdict } from "@azimuth/drills/judge/drill-verdict.ts";
 import { recentSeconds } from "@azimuth/operator/availability/assess-availability.ts";
 import { outageText } from "@azimuth/drills/measure/calls/outages.ts";

@@ -1,19 +1,25 @@
 // The text of the header: whether requests succeed, and then the state of the processes, zones and partitions. Red is
 // only for requests that fail; a cluster that serves them in spite of damage is amber.
-import { plural } from "./words.js";
+import type { Availability, ClusterStatus, NodeView, RouterView } from "@azimuth/operator/cluster-status.ts";
+import { plural } from "../words.ts";
 
-/** @typedef {import("@azimuth/operator/cluster-status.ts").ClusterStatus} ClusterStatus */
-/** @typedef {import("@azimuth/operator/cluster-status.ts").NodeView & { isLate: boolean }} ShownNode */
-/** @typedef {ClusterStatus["routers"][number] & { isLate: boolean }} ShownRouter */
-/** @typedef {{ text: string, severity: "good" | "warn" | "bad" }} Summary */
+export interface Summary {
+  readonly text: string;
+  readonly severity: "good" | "warn" | "bad";
+}
+
+interface ShownStatus extends ClusterStatus {
+  readonly nodes: readonly (NodeView & { isLate: boolean })[];
+  readonly routers: readonly (RouterView & { isLate: boolean })[];
+}
 
 const listFormat = new Intl.ListFormat("en-GB");
 
-/**
- * @param {Summary} summary @param {ClusterStatus["availability"]} availability @param {boolean} hasFaults
- * @returns {Summary}
- */
-export function withAvailability(summary, availability, hasFaults) {
+export function withAvailability(
+  summary: Summary,
+  availability: Availability | undefined,
+  hasFaults: boolean,
+): Summary {
   if (availability === undefined) return summary;
   const { state, sentence, isSlow } = availability;
   const text = `${sentence} ${summary.text}`;
@@ -22,24 +28,21 @@ export function withAvailability(summary, availability, hasFaults) {
   return { text, severity: isGood ? "good" : "warn" };
 }
 
-/** @param {ClusterStatus["availability"]} availability @returns {Summary} */
-export function summaryOfIncident(availability) {
+export function summaryOfIncident(availability: Availability | undefined): Summary {
   return withAvailability({ text: "A mystery incident is in progress.", severity: "warn" }, availability, true);
 }
 
-/** @param {Summary} summary @param {number} failed the recent failures of a service's users @returns {Summary} */
-export function withUsers(summary, failed) {
+/** Adds the number of recent failures of a service's users. */
+export function withUsers(summary: Summary, failed: number): Summary {
   return failed === 0
     ? summary
     : { text: `${plural(failed, "request")} of users just failed. Database: ${summary.text}`, severity: "bad" };
 }
 
-/**
- * @param {readonly { name: string, state: string, picture: { summary: Summary } }[]} regions
- * @param {NonNullable<ClusterStatus["links"]>} links
- * @returns {Summary}
- */
-export function summaryOfRegions(regions, links) {
+export function summaryOfRegions(
+  regions: readonly { name: string; state: string; picture: { summary: Summary } }[],
+  links: NonNullable<ClusterStatus["links"]>,
+): Summary {
   const failing = regions.filter(({ state }) => state !== "up").map(({ name, state }) => `${name} is ${state}`);
   const faulty = links.filter(({ state }) => state === "cut" || state === "impaired").length;
   const up = `${regions.length - failing.length} of ${regions.length} regions are up`;
@@ -48,14 +51,11 @@ export function summaryOfRegions(regions, links) {
   return { text: `${parts.join("; ")}.`, severity: isBad ? "bad" : parts.length > 1 ? "warn" : "good" };
 }
 
-/**
- * @param {Omit<ClusterStatus, "nodes" | "routers"> & { nodes: ShownNode[], routers: ShownRouter[] }} status
- * @param {number} underReplicated the number of partitions that lack a current replica
- * @returns {Summary}
- */
-export function summaryOf(status, underReplicated) {
+/** Summarises one region. `underReplicated` is the number of partitions that lack a current replica. */
+export function summaryOf(status: ShownStatus, underReplicated: number): Summary {
   const { nodes, routers, partitions } = status;
-  const [upNodes, upRouters] = [nodes, routers].map((all) => all.filter(({ state }) => state === "running").length);
+  const upNodes = nodes.filter(({ state }) => state === "running").length;
+  const upRouters = routers.filter(({ state }) => state === "running").length;
   const late = nodes.filter(({ isLate }) => isLate).length;
   const ofRouters = upRouters < routers.length ? ` and ${upRouters} of ${plural(routers.length, "router")}` : "";
   const allLate = late + routers.filter(({ isLate }) => isLate).length;
@@ -82,14 +82,14 @@ export function summaryOf(status, underReplicated) {
   return { text: `${running}; ${all} a leader${lacking}.`, severity: isWhole ? "good" : "warn" };
 }
 
-/** Returns a clause each for what is cut off, partly cut off and degraded. @param {ClusterStatus} status */
-function flawsOf({ zones, nodes, routers }) {
+/** Returns a clause each for what is cut off, partly cut off and degraded. */
+function flawsOf({ zones, nodes, routers }: ClusterStatus): string[] {
   const cutZones = zones.filter(({ cutOffFrom }) => cutOffFrom.length > 0);
   const cut = [...nodes, ...routers].filter(
     ({ zone, cutOffFrom }) => cutOffFrom.length > 0 && !cutZones.some(({ name }) => name === zone),
   );
   const places = [...cutZones.map(({ name, state }) => ({ name, isPartlyCutOff: state !== "cut off" })), ...cut];
-  const clause = (/** @type {readonly { name: string }[]} */ some, /** @type {string} */ state) =>
+  const clause = (some: readonly { name: string }[], state: string) =>
     some.length === 0 ? [] : [`${listFormat.format(some.map(({ name }) => name))} ${toBe(some.length)} ${state}`];
   return [
     ...clause(
@@ -107,6 +107,6 @@ function flawsOf({ zones, nodes, routers }) {
   ];
 }
 
-function toBe(/** @type {number} */ count) {
+function toBe(count: number) {
   return count === 1 ? "is" : "are";
 }

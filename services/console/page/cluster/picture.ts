@@ -1,21 +1,32 @@
 // The view model: all that the page shows about the cluster, derived in one place from one response of /api/now, so
 // that header, zones, ring and partitions cannot contradict each other. Nothing here changes the page.
-import { zoneColour } from "./marks.js";
-import { replicationOf } from "./replication.js";
-import { summaryOf, summaryOfIncident, summaryOfRegions, withAvailability, withUsers } from "./summary.js";
+import type { ClusterStatus, PartitionView, ProcessView } from "@azimuth/operator/cluster-status.ts";
+import type { ClusterNow } from "../../src/cluster-watch.ts";
+import { zoneColour } from "../marks.ts";
+import { replicationOf } from "./replication.ts";
+import { summaryOf, summaryOfIncident, summaryOfRegions, withAvailability, withUsers } from "./summary.ts";
 
-/** @typedef {import("../src/cluster-watch.ts").ClusterNow} ClusterNow */
-/** @typedef {import("@azimuth/operator/cluster-status.ts").ClusterStatus} ClusterStatus */
-/** @typedef {import("@azimuth/operator/cluster-status.ts").PartitionView} PartitionView */
-/** @typedef {ReturnType<typeof pictureOf>} Picture */
-/** @typedef {ReturnType<typeof regionPictureOf>} RegionPicture */
-/** @typedef {PartitionView & { index: string | null, accent: string, isUnderReplicated?: boolean }} ShownPartition */
-/**
- * A table with its partitions and those of its global indexes. `items` and `bytes` are the table's own. A system
- * table belongs to a service such as CloudWatch.
- * @typedef {{ name: string, isControl: boolean, isSystem: boolean, partitions: ShownPartition[], items: number,
- *   bytes: number, leaderless: number }} ShownTable
- */
+export type Picture = ReturnType<typeof pictureOf>;
+export type RegionPicture = ReturnType<typeof regionPictureOf>;
+export type ShownZone = RegionPicture["zones"][number];
+
+export interface ShownPartition extends PartitionView {
+  readonly index: string | null;
+  readonly accent: string;
+  readonly isUnderReplicated?: boolean;
+}
+
+/** A table with its partitions and those of its global indexes. `items` and `bytes` are the table's own. */
+export interface ShownTable {
+  readonly name: string;
+  readonly isControl: boolean;
+  /** Whether it belongs to a service such as CloudWatch. */
+  readonly isSystem: boolean;
+  readonly partitions: readonly ShownPartition[];
+  readonly items: number;
+  readonly bytes: number;
+  readonly leaderless: number;
+}
 
 const noAccent = "var(--zone-none)";
 /** How long a process counts as starting. Replaying a long log takes a while. */
@@ -25,23 +36,19 @@ const usersRecentMs = 10_000;
 const caughtUpShownMs = 15_000;
 const controlName = "control plane";
 
-/**
- * Returns the picture of the first region, with `regions` and `links` if there are several.
- * @param {ClusterNow} now
- * @param {ClusterStatus} [earlier] the status of the previous poll
- */
-export function pictureOf(now, earlier) {
+/** Returns the picture of the first region, with `regions` and `links`. `earlier` is the previous poll's status. */
+export function pictureOf(now: ClusterNow, earlier?: ClusterStatus) {
   const { status, runner } = now;
   const regions = (status.regions ?? []).map((region, at) => {
     const picture = regionPictureOf({ ...now, status: { ...status, ...region } }, earlier?.regions?.[at]);
     return { ...region, picture, members: [...picture.zones.flatMap(({ members }) => members), ...picture.routers] };
   });
   const first = regions[0]?.picture ?? regionPictureOf(now, earlier);
-  const ofCluster = regions.length === 0 ? first.summary : summaryOfRegions(regions, status.links);
+  const ofCluster = regions.length === 0 ? first.summary : summaryOfRegions(regions, status.links ?? []);
   const hasFaults = now.faults.length > 0 || now.outsideFaults.some(({ ended }) => ended === null);
   const summary = withUsers(withAvailability(ofCluster, status.availability, hasFaults), first.failedUsers);
   const isImpaired = hasFaults || first.isImpaired || regions.some(({ picture }) => picture.isImpaired);
-  const { incident = /** @type {const} */ ({ state: "none" }) } = now;
+  const { incident = { state: "none" } as const } = now;
   const isMystery = incident.state === "running";
   return {
     ...first,
@@ -58,13 +65,11 @@ export function pictureOf(now, earlier) {
   };
 }
 
-/** @param {ClusterNow} now @param {Pick<ClusterStatus, "partitions">} [earlier] */
-function regionPictureOf(now, earlier) {
+function regionPictureOf(now: ClusterNow, earlier?: Pick<ClusterStatus, "partitions">) {
   const { status, faults, seenFaults, outsideFaults, serviceFaults = [], events, traffic, drill, service } = now;
   const accents = new Map(status.zones.map((zone, index) => [zone.name, zoneColour(index)]));
-  const accentByNode = new Map(status.nodes.map(({ name, zone }) => [name, accents.get(zone) ?? noAccent]));
-  /** @param {string | null} node */
-  const accentOf = (node) => accentByNode.get(node) ?? noAccent;
+  const accentByNode = new Map(status.nodes.map(({ name, zone }) => [name, accents.get(zone ?? "") ?? noAccent]));
+  const accentOf = (node: string | null) => accentByNode.get(node ?? "") ?? noAccent;
   const { partitions: assessed, underReplicated, catchUpOf } = replicationOf(status, earlier);
   const tables = tablesOf(assessed, accentOf);
   const gone = outsideFaults
@@ -79,7 +84,7 @@ function regionPictureOf(now, earlier) {
   const failedUsers = users
     .filter(({ from }) => from >= status.at - usersRecentMs)
     .reduce((sum, { failed }) => sum + failed, 0);
-  const zonesOf = (/** @type {readonly string[]} */ names) =>
+  const zonesOf = (names: readonly (string | null)[]) =>
     status.zones.filter((zone) => zone.nodes.some((node) => names.includes(node))).map(({ name }) => name);
   const commits = new Map(earlier?.partitions.map(({ group, commit }) => [group, commit]));
   const written = status.partitions.filter(({ group, commit }) => commit > (commits.get(group) ?? Infinity));
@@ -146,10 +151,9 @@ function regionPictureOf(now, earlier) {
 /**
  * Says why a process has not responded. `isStarting`: one that was just started runs before it listens. `isLate`: the
  * poll timed out, and nothing else is known, as on a busy machine.
- * @template {import("@azimuth/operator/cluster-status.ts").ProcessView} Process
- * @param {Process} one @param {number} at @param {readonly string[]} gone the processes that an outside fault has
+ * `gone` has the processes that an outside fault affects.
  */
-function withSilence(one, at, gone) {
+function withSilence<Process extends ProcessView>(one: Process, at: number, gone: readonly string[]) {
   const isYoung = one.since !== null && at - one.since < startMsMax;
   const isRefused = one.problem === "ECONNREFUSED";
   const isReached = "isReachedByRouters" in one || "isReachedByNodes" in one;
@@ -158,13 +162,8 @@ function withSilence(one, at, gone) {
   return { ...one, isLate, isStarting: one.state === "silent" && isRefused && isYoung };
 }
 
-/**
- * Groups the partitions by table, in the order of the status, with the control plane first.
- * @param {readonly PartitionView[]} partitions
- * @param {(node: string | null) => string} accentOf
- * @returns {ShownTable[]}
- */
-function tablesOf(partitions, accentOf) {
+/** Groups the partitions by table, in the order of the status, with the control plane first. */
+function tablesOf(partitions: readonly PartitionView[], accentOf: (node: string | null) => string): ShownTable[] {
   const byTable = Map.groupBy(partitions, ({ table, group }) => (group === 0 ? null : (table ?? "").split("/")[0]));
   return [...byTable].map(([name, members]) => {
     const shown = members.map((partition) => ({
@@ -173,7 +172,7 @@ function tablesOf(partitions, accentOf) {
       accent: accentOf(partition.leader),
     }));
     const own = shown.filter(({ index }) => index === null);
-    const sum = (/** @type {"items" | "bytes"} */ field) => own.reduce((total, one) => total + one[field], 0);
+    const sum = (field: "items" | "bytes") => own.reduce((total, one) => total + one[field], 0);
     return {
       name: name ?? controlName,
       isControl: name === null,
@@ -189,16 +188,11 @@ function tablesOf(partitions, accentOf) {
 /**
  * Returns the tables whose name contains the text. From other tables, it returns the partitions whose index, leader or
  * number matches; "none" matches those without a leader.
- * @param {ShownTable[]} tables
- * @param {string} text
- * @returns {(ShownTable & { isPart: boolean })[]}
  */
-export function filterTables(tables, text) {
+export function filterTables(tables: readonly ShownTable[], text: string): (ShownTable & { isPart: boolean })[] {
   const sought = text.trim().toLowerCase();
   if (sought === "") return tables.map((table) => ({ ...table, isPart: false }));
-  return tables.flatMap((table) => {
-    /** @type {(ShownTable & { isPart: boolean })[]} */
-    const none = [];
+  return tables.flatMap((table): (ShownTable & { isPart: boolean })[] => {
     if (table.name.toLowerCase().includes(sought)) return [{ ...table, isPart: false }];
     const partitions = table.partitions.filter(
       ({ group, leader, index }) =>
@@ -206,16 +200,15 @@ export function filterTables(tables, text) {
         (leader ?? "none").toLowerCase() === sought ||
         index?.toLowerCase().includes(sought),
     );
-    return partitions.length === 0 ? none : [{ ...table, partitions, isPart: true }];
+    return partitions.length === 0 ? [] : [{ ...table, partitions, isPart: true }];
   });
 }
 
 /**
  * Returns whether a problem only repeats the diagram. A Compose container has the name of its process, which is shown
  * as unreachable when its agent is gone too.
- * @param {string} problem @param {readonly { name: string, state: string }[]} processes
  */
-function isAboutUnreachable(problem, processes) {
+function isAboutUnreachable(problem: string, processes: readonly ProcessView[]): boolean {
   if (/ a current copy on \S+, which is (down|cut off from the leader)\.$/.test(problem)) return true;
   const host = /^The agent at ([^.:]+)\S* does not respond/.exec(problem)?.[1];
   return processes.some(({ name, state }) => name === host && state === "unreachable");
@@ -224,9 +217,8 @@ function isAboutUnreachable(problem, processes) {
 /**
  * Returns the calls per second of the last five seconds. It omits those whose records have not been read, which would
  * seem to have had no calls.
- * @param {readonly { from: number, answered: number, failed: number }[]} seconds
  */
-export function rateText(seconds, readAt = Infinity) {
+export function rateText(seconds: readonly { from: number; answered: number; failed: number }[], readAt = Infinity) {
   const read = seconds.slice(-5).filter(({ from }) => from + 1_000 <= readAt);
   if (read.length === 0) return "–";
   const rate = read.reduce((sum, { answered, failed }) => sum + answered + failed, 0) / read.length;

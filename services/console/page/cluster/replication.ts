@@ -1,34 +1,33 @@
 // Counts the partitions that lack a replica, and the replicas of a zone that are behind. The nodes of one poll respond
 // at slightly different times, so a replica is current if it has applied what was committed at the previous poll.
+import type { ClusterStatus, ImpairedReplica, PartitionView } from "@azimuth/operator/cluster-status.ts";
 
-/** @typedef {import("@azimuth/operator/cluster-status.ts").ClusterStatus} ClusterStatus */
-/** @typedef {import("@azimuth/operator/cluster-status.ts").ImpairedReplica} ImpairedReplica */
-/** @typedef {import("@azimuth/operator/cluster-status.ts").PartitionView} PartitionView */
-/** @typedef {{ current: number, replicas: number, entries: number }} CatchUp */
+/** The replicas of a zone that is behind. `entries` is the sum of what they lack. */
+export interface CatchUp {
+  readonly current: number;
+  readonly replicas: number;
+  readonly entries: number;
+}
 
-/**
- * `catchUpOf` returns null for a zone whose replicas are all current. `entries` is the sum of what they lack.
- * @param {Pick<ClusterStatus, "zones" | "nodes" | "partitions">} status
- * @param {Pick<ClusterStatus, "partitions">} [earlier] the status of the previous poll
- */
-export function replicationOf({ zones, nodes: all, partitions }, earlier) {
+/** Assesses the partitions. `earlier` is the status of the previous poll. */
+export function replicationOf(
+  { zones, nodes: all, partitions }: Pick<ClusterStatus, "zones" | "nodes" | "partitions">,
+  earlier?: Pick<ClusterStatus, "partitions">,
+) {
   const hasUnseenNode = all.some(({ isReachedByRouters }) => isReachedByRouters);
   const commits = new Map(earlier?.partitions.map(({ group, commit }) => [group, commit]));
   const cutOff = zones.filter(({ state }) => state === "cut off").flatMap(({ nodes }) => nodes);
-  /** Adds what two polls show to the status's own findings. @returns {ImpairedReplica[]} */
-  const impairedOf = (/** @type {PartitionView} */ { group, commit, replicas, impaired = [] }) => [
+  /** Adds what two polls show to the status's own findings. */
+  const impairedOf = ({ group, commit, replicas, impaired = [] }: PartitionView): ImpairedReplica[] => [
     ...impaired,
     ...replicas
       .filter(({ node }) => !impaired.some((one) => one.node === node))
       .filter(({ node, applied }) => cutOff.includes(node) || applied < (commits.get(group) ?? 0))
-      .map(
-        ({ node, applied }) =>
-          /** @type {ImpairedReplica} */ ({
-            node,
-            state: cutOff.includes(node) ? "cut off" : "lagging",
-            behind: commit - applied,
-          }),
-      ),
+      .map(({ node, applied }): ImpairedReplica => ({
+        node,
+        state: cutOff.includes(node) ? "cut off" : "lagging",
+        behind: commit - applied,
+      })),
   ];
   const assessed = partitions.map((partition) => {
     const impaired = impairedOf(partition);
@@ -40,8 +39,8 @@ export function replicationOf({ zones, nodes: all, partitions }, earlier) {
   return {
     partitions: assessed,
     underReplicated: assessed.filter(({ isUnderReplicated }) => isUnderReplicated).length,
-    /** @param {readonly string[]} nodes @returns {CatchUp | null} */
-    catchUpOf(nodes) {
+    /** Returns null if the replicas of the nodes are all current. */
+    catchUpOf(nodes: readonly string[]): CatchUp | null {
       const own = assessed.flatMap(({ commit, replicas, impaired }) =>
         replicas
           .filter(({ node }) => nodes.includes(node) && !cutOff.includes(node))

@@ -1,13 +1,10 @@
 // The links from a service's load balancer to the instance of each zone, and their states. Nothing here changes the
 // page.
-import { networkKinds } from "./topology.js";
-
-/** @typedef {import("./picture.js").RegionPicture} Picture */
-/** @typedef {import("./topology.js").Link} Link */
+import type { RegionPicture, ShownZone } from "./picture.ts";
+import { networkKinds, type Link } from "./topology.ts";
 
 export const balancerName = "the load balancer";
-/** @type {Record<string, Link["state"]>} */
-const stateByInstance = {
+const stateByInstance: Readonly<Record<string, Link["state"]>> = {
   running: "up",
   shifted: "up",
   unhealthy: "up",
@@ -15,19 +12,18 @@ const stateByInstance = {
   "slow network": "impaired",
 };
 
-/** Returns the instances of a zone that get the users' requests. @param {Picture["zones"][number]} zone */
-export function instancesOf({ instances }) {
+/** Returns the instances of a zone that get the users' requests. */
+export function instancesOf({ instances }: ShownZone) {
   return instances.filter(({ name, isBackend }) => /((^|\/)instance|@az)-\d+$/.test(name) && !isBackend);
 }
 
-/** `zone` is the position of the instance's zone. @param {Pick<Picture, "zones" | "faults">} picture */
-export function serviceLinksOf({ zones, faults }) {
+/** Returns the links, each with the position of its instance's zone. */
+export function serviceLinksOf({ zones, faults }: Pick<RegionPicture, "zones" | "faults">) {
   return zones.flatMap((own, zone) =>
     instancesOf(own)
       .slice(0, 1)
       .map(({ name, state, isRemoved }) => {
-        /** @type {Link} */
-        const link = {
+        const link: Link = {
           ends: [
             { name: balancerName, members: [] },
             { name, members: [] },

@@ -1,31 +1,42 @@
 // The links of the cluster diagram and their states, derived from the processes' reports and the active faults. The
 // diagram has one link between each two zones, and one from the routers to each zone. Nothing here changes the page.
+import type { NodeView, ProcessView, RouterView } from "@azimuth/operator/cluster-status.ts";
+import type { DescribedFault } from "../../src/cluster-watch.ts";
+import type { RegionPicture, ShownZone } from "./picture.ts";
 
-/** @typedef {import("./picture.js").RegionPicture} Picture */
-/** @typedef {Picture["processes"][number]} Process */
-/** @typedef {{ name: string, members: readonly Process[] }} Side */
-/**
- * A link is "down" if all processes at one end are down, and "impaired" if it is slow, loses packets, or is cut only
- * in one direction or for some processes. `faults` are the injected faults that affect it.
- * @typedef {{ ends: [Side, Side], state: "up" | "impaired" | "cut" | "down", faults: Picture["faults"] }} Link
- */
+/** A node, a router or another process. */
+export type Process = ProcessView &
+  Partial<NodeView> &
+  Partial<RouterView> & { readonly isLate: boolean; readonly isStarting: boolean };
+
+export interface Side {
+  readonly name: string;
+  readonly members: readonly Process[];
+}
+
+export interface Link {
+  readonly ends: readonly [Side, Side];
+  /**
+   * A link is "down" if all processes at one end are down, and "impaired" if it is slow, loses packets, or is cut only
+   * in one direction or for some processes.
+   */
+  readonly state: "up" | "impaired" | "cut" | "down";
+  /** The injected faults that affect it. */
+  readonly faults: readonly DescribedFault[];
+}
 
 /** The name of the side that consists of all routers. */
 export const routersName = "the routers";
 /** The faults that lie on a link. The page cannot import the catalog, so a test compares the two. */
 export const networkKinds = ["cut", "delay", "loss"];
 
-/** @param {Pick<Picture, "zones" | "routers" | "faults">} picture @returns {Link[]} */
-export function linksOf({ zones, routers, faults }) {
-  /** @type {Side[]} */
-  const sides = [{ name: routersName, members: routers }, ...zones];
+export function linksOf({ zones, routers, faults }: Pick<RegionPicture, "zones" | "routers" | "faults">): Link[] {
+  const sides: Side[] = [{ name: routersName, members: routers }, ...zones];
   return sides.flatMap((one, index) => sides.slice(index + 1).map((other) => linkOf(one, other, faults)));
 }
 
-/** @param {Side} one @param {Side} other @param {Picture["faults"]} active @returns {Link} */
-function linkOf(one, other, active) {
-  const running = (/** @type {Side} */ side) =>
-    side.members.filter(({ state, isLate }) => state === "running" || isLate);
+function linkOf(one: Side, other: Side, active: readonly DescribedFault[]): Link {
+  const running = (side: Side) => side.members.filter(({ state, isLate }) => state === "running" || isLate);
   // The balancer sends nothing to a router that is not ready, so its links carry no request.
   const ready = running(one).filter((member) => !("isReady" in member) || member.isReady);
   const pairs = (ready.length > 0 ? ready : running(one)).flatMap((left) =>
@@ -45,17 +56,15 @@ function linkOf(one, other, active) {
   return { ends: [one, other], state, faults };
 }
 
-/** @param {Picture["faults"][number]} active @param {Process} target @param {Process} peer */
-function affects({ fault, processes }, target, peer) {
+function affects({ fault, processes }: DescribedFault, target: Process, peer: Process): boolean {
   if (!networkKinds.includes(fault.kind)) return false;
-  const isTarget = (/** @type {Process} */ one) =>
+  const isTarget = (one: Process) =>
     fault.target?.startsWith("leader of ") ? processes.includes(one.name) : isAt(one, fault.target);
   const from = "from" in fault ? fault.from : undefined;
   return isTarget(target) && (from === undefined ? !isTarget(peer) : isAt(peer, from));
 }
 
-/** @param {Process} one @param {string} place */
-function isAt({ name, zone }, place) {
+function isAt({ name, zone }: Process, place: string | undefined): boolean {
   return place === name || place === zone;
 }
 
@@ -63,9 +72,8 @@ function isAt({ name, zone }, place) {
  * Returns the state to show for a zone. It is more specific than the status: a zone that still reaches another
  * zone is "partly cut off", and one whose nodes are all paused or starting says so. The state of a zone whose
  * nodes are only late with their response is "unknown".
- * @param {Picture["zones"][number]} zone
  */
-export function zoneState({ state, members, cutOffFrom }) {
+export function zoneState({ state, members, cutOffFrom }: ShownZone): string {
   if (state === "down") {
     if (members.every((node) => node.state === "paused")) return "paused";
     if (members.some((node) => node.isLate)) return "unknown";
@@ -76,11 +84,8 @@ export function zoneState({ state, members, cutOffFrom }) {
   return state === "degraded" && cutOffFrom.length > 0 ? "partly cut off" : state;
 }
 
-/**
- * Returns the state to show for a process. One that still reaches another zone is "partly cut off".
- * @param {Process & { isDraining?: boolean, replicas?: number, degraded?: object }} one
- */
-export function processState(one) {
+/** Returns the state to show for a process. One that still reaches another zone is "partly cut off". */
+export function processState(one: Process): string {
   const { state, problem, cutOffFrom, isPartlyCutOff, isDraining, replicas, degraded, isStarting, isLate } = one;
   // In the signals and the runbook, a silent process is one whose polls time out.
   if (state === "silent" && problem === "ECONNREFUSED" && !isStarting) return "refuses";
@@ -91,7 +96,7 @@ export function processState(one) {
 }
 
 /** Returns the faults of a process that neither its state nor a link shows, such as a slow disk. */
-export function ownFaults(/** @type {Picture["faults"]} */ faults, /** @type {string} */ name) {
+export function ownFaults(faults: readonly DescribedFault[], name: string) {
   const shownElsewhere = [...networkKinds, "kill", "pause", "stop", "restart"];
   return faults.filter(({ fault, processes }) => processes.includes(name) && !shownElsewhere.includes(fault.kind));
 }

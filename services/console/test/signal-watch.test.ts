@@ -5,7 +5,7 @@ import { setImmediate } from "node:timers/promises";
 import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import { parseMembers } from "@azimuth/operator/members.ts";
-import { scaleOf } from "../page/signal-charts.js";
+import { scaleOf } from "../page/signals/chart-scale.ts";
 import { alertRules } from "../src/signals/alert-rules.ts";
 import { partitionSamples } from "../src/signals/cluster-samples.ts";
 import { SignalWatch } from "../src/signals/signal-watch.ts";

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import type { TraceSpan } from "@azimuth/tracing/trace-types.ts";
 import { linkTo, parseRoute } from "../page/route.ts";
 import { layoutOf, periodAround } from "../page/timeline-layout.js";
-import { foldFailures } from "../page/waterfall.js";
+import { foldFailures } from "../page/requests/fold-failures.ts";
 
 test("an hour is drawn in wider bars that keep every failure and the slowest request", () => {
   const seconds = Array.from({ length: 3600 }, (_, index) => ({

@@ -1,6 +1,7 @@
-// The page is being ported.
+// The Signals page.
 import type { PageProps } from "../cluster-state.ts";
+import { Signals } from "./signals.tsx";
 
-export function SignalsPage(_: PageProps) {
-  return null;
+export function SignalsPage({ picture }: PageProps) {
+  return <Signals id="signals-page" incident={picture.incident} />;
 }

@@ -5,22 +5,28 @@ const tokenDigits = 16;
 const partShare = 0.08;
 const partsShareMax = 1;
 
+interface TokenRange {
+  readonly firstToken: string;
+  readonly lastToken: string;
+}
+
 /** Returns the place of a hash among all hashes, from 0 to 1. */
-export function shareOf(/** @type {string} */ token) {
+export function shareOf(token: string): number {
   return Number.parseInt(token.slice(0, tokenDigits), 16) / 2 ** 64;
 }
 
 /**
  * Adds to each partition the shares from 0 to 1 between which it is drawn. Those with a part of a key are widened,
- * because they may have only one hash.
- * @template {{ firstToken: string, lastToken: string }} Range @param {readonly Range[]} partitions in key order
+ * because they may have only one hash. The partitions must be in key order.
  */
-export function withShares(partitions) {
-  const hasPart = (/** @type {Range} */ range) => (range.firstToken + range.lastToken).length > 2 * tokenDigits;
+export function withShares<Range extends TokenRange>(
+  partitions: readonly Range[],
+): (Range & { readonly first: number; readonly last: number })[] {
+  const hasPart = (range: Range) => (range.firstToken + range.lastToken).length > 2 * tokenDigits;
   const parts = partitions.filter(hasPart).length;
   const extra = Math.min(partShare, partsShareMax / parts);
   let widened = 0;
-  const place = (/** @type {string} */ token) => (shareOf(token) + widened * extra) / (1 + parts * extra);
+  const place = (token: string) => (shareOf(token) + widened * extra) / (1 + parts * extra);
   return partitions.map((partition) => {
     const first = place(partition.firstToken);
     if (hasPart(partition)) widened++;
@@ -29,6 +35,10 @@ export function withShares(partitions) {
 }
 
 /** Returns a partition's part of a split key, and why it cannot split, as further lines of a tooltip. */
-export function splitLines(/** @type {{ keyRange?: string, cannotSplit?: string }} */ { keyRange, cannotSplit }) {
+export function splitLines(partition: {
+  readonly keyRange?: string | undefined;
+  readonly cannotSplit?: string | undefined;
+}): string {
+  const { keyRange, cannotSplit } = partition;
   return `${keyRange ? `\n${keyRange}` : ""}${cannotSplit ? `\nIt cannot split because ${cannotSplit}.` : ""}`;
 }

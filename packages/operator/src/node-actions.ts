@@ -1,5 +1,6 @@
 // Asks the cluster to drain a node, to put it back into service or to remove it, and lists how many replicas each node
 // has. services/storage-node describes these routes.
+import type { NodeState } from "@azimuth/cluster/map/cluster-map.ts";
 import { firstHealthy } from "./first-healthy.ts";
 import { failure, type FetchJson, type HttpReply } from "./http.ts";
 import type { Member } from "./members.ts";
@@ -18,6 +19,25 @@ export interface NodeActionBody {
   readonly wish?: unknown;
   /** Whether a drain or a removal takes unsafe steps. */
   readonly force?: unknown;
+}
+
+export interface NodeActionReply {
+  readonly name: string;
+  readonly state: NodeState;
+  /** Whether the node was in the requested state before. */
+  readonly already: boolean;
+}
+
+/** A node with the number of its replicas, here called copies. */
+export interface NodeCopies {
+  readonly name: string;
+  readonly zone: string;
+  readonly state: NodeState;
+  /** The replicas that it holds or is assigned, including the control plane's. */
+  readonly copies: number;
+  readonly holdsControl: boolean;
+  /** How many of these replicas are being added or removed. */
+  readonly moving: number;
 }
 
 const invalidBody = failure(400, 'The body must be like { "name": "node-2", "action": "drain" }.');

@@ -15,6 +15,14 @@ export interface SplitOptions {
   readonly timeoutMs: number;
 }
 
+export interface SplitReply {
+  readonly partition: number;
+  readonly child: number;
+  readonly at: string;
+  /** Whether the split had begun before. */
+  readonly already: boolean;
+}
+
 /** Returns 200 with the numbers of both halves and the token between them, or an error message. */
 export async function splitPartition(fetchJson: FetchJson, options: SplitOptions): Promise<HttpReply> {
   const { partition, at, timeoutMs } = options;

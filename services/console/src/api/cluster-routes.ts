@@ -1,0 +1,89 @@
+// The routes that show the cluster, and those with which an operator changes its partitions and nodes.
+import * as v from "valibot";
+import type { CapacityReading } from "@azimuth/drills/evidence/consumed-capacity.ts";
+import type { LiveReport } from "@azimuth/drills/run/service/live-report.ts";
+import type { OutsideFaults } from "@azimuth/faults/outside-fault.ts";
+import type { CapacityReport } from "@azimuth/operator/capacity-report.ts";
+import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
+import { heatMinutes, type HeatMap } from "@azimuth/operator/heat/heat-map.ts";
+import type { KeyLocation } from "@azimuth/operator/locate/key-location.ts";
+import type { LocateRequest } from "@azimuth/operator/locate/locate-key.ts";
+import type { NodeActionReply, NodeCopies } from "@azimuth/operator/node-actions.ts";
+import type { LeaderMove } from "@azimuth/operator/operations/move-leader.ts";
+import type { OperationReport, SeenOperations } from "@azimuth/operator/operations/operation.ts";
+import type { ScrubRequest, ScrubResult } from "@azimuth/operator/scrub/scrub-report.ts";
+import type { FaultsReply } from "@azimuth/operator/send-fault.ts";
+import type { SplitReply } from "@azimuth/operator/split-partition.ts";
+import type { ClusterHistory, ClusterNow } from "../cluster-watch.ts";
+import type { EventList } from "../event-log.ts";
+import type { SignalsView } from "../signals/signal-watch.ts";
+import { action, json, query, type Empty } from "./route.ts";
+import { anyText, checkedLater, flag, integer, members, nothing, oneOf } from "./schemas.ts";
+
+const partition = integer(0, Number.MAX_SAFE_INTEGER, "the number of a partition");
+
+export const clusterRoutes = {
+  /** The status, faults, traffic and events from one poll, as the page shows them. */
+  "GET /api/now": query({ request: nothing, response: json<ClusterNow>() }),
+  "GET /api/status": query({ request: nothing, response: json<ClusterStatus>() }),
+  /** The faults, the events and the last hour of traffic. */
+  "GET /api/history": query({ request: nothing, response: json<ClusterHistory>() }),
+  /** The events whose id is above `after`. */
+  "POST /api/events": query({
+    request: members({ after: v.optional(integer(0, Number.MAX_SAFE_INTEGER, "the id of an event, or 0"), 0) }),
+    response: json<EventList>(),
+  }),
+  /** The faults of hosts, network and endpoint that were not injected. */
+  "GET /api/outside-faults": query({ request: nothing, response: json<OutsideFaults>() }),
+  /** The alerts, their runbook, and the charts of the last ten minutes. */
+  "GET /api/signals": query({ request: nothing, response: json<SignalsView>() }),
+  /** What tables have used, with sentences on exceeded limits. */
+  "GET /api/capacity": query({
+    request: nothing,
+    response: json<CapacityReport & { readonly sentences: readonly string[] }>(),
+  }),
+  /** The counters of each process of all regions, for a drill. */
+  "GET /api/capacity/processes": query({ request: nothing, response: json<CapacityReading>() }),
+  /** What partitions served over time, and their splits. */
+  "POST /api/heat": query({
+    request: members({ table: v.optional(anyText), minutes: v.optional(oneOf(heatMinutes)) }),
+    response: json<HeatMap>(),
+  }),
+  /** A key's partition and replicas, and the ring. */
+  "POST /api/locate": query({ request: checkedLater<LocateRequest>(), response: json<KeyLocation>() }),
+  "POST /api/split": action({
+    request: members({ partition, at: v.optional(anyText) }),
+    response: json<SplitReply>(),
+  }),
+  "POST /api/scrub": action({
+    request: checkedLater<ScrubRequest>(),
+    response: json<{ readonly results: readonly ScrubResult[] }>(),
+  }),
+  /** Moves a leader, with which a drill prepares the loss of a zone. */
+  "POST /api/move-leader": action({ request: checkedLater<LeaderMove>(), response: json<Empty>() }),
+
+  "GET /api/nodes": query({ request: nothing, response: json<{ readonly nodes: readonly NodeCopies[] }>() }),
+  /** Drains a node, uses it again or removes it. */
+  "POST /api/nodes": action({
+    request: members({ name: anyText, action: anyText, force: v.optional(flag) }),
+    response: json<NodeActionReply>(),
+  }),
+  /** The reasons for which a drain or a removal is not safe now. */
+  "POST /api/node-check": query({
+    request: members({ name: anyText, action: anyText }),
+    response: json<{ readonly reasons: readonly string[] }>(),
+  }),
+  "GET /api/operations": query({ request: nothing, response: json<SeenOperations>() }),
+  /** The same after a read of the nodes' events. */
+  "GET /api/operations/latest": query({ request: nothing, response: json<SeenOperations>() }),
+  /** Takes a client's report on an operation of several requests. */
+  "POST /api/operations": action({ request: checkedLater<OperationReport>(), response: json<Empty>() }),
+
+  /** The part of the status that describes the user's service. */
+  "GET /api/service": query({ request: nothing, response: json<Pick<ClusterStatus, "service">>() }),
+  /** Takes a report on the user's service. With `wantsFaults`, the response has the active faults. */
+  "POST /api/service": action({
+    request: checkedLater<LiveReport & { readonly wantsFaults?: boolean }>(),
+    response: json<Partial<FaultsReply>>(),
+  }),
+};

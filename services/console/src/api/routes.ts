@@ -1,0 +1,40 @@
+// The table of the console's routes, from which the server and the page derive their types. A route's name is like
+// "GET /api/status" or "GET /lab/*". The page imports only types from here.
+import type * as v from "valibot";
+import { clusterRoutes } from "./cluster-routes.ts";
+import { controlRoutes } from "./control-routes.ts";
+import { incidentRoutes } from "./incident-routes.ts";
+import { file, json, query } from "./route.ts";
+import { runRoutes } from "./run-routes.ts";
+import { nothing, restOfPath } from "./schemas.ts";
+import { tableRoutes } from "./table-routes.ts";
+
+export const routes = {
+  "GET /": query({ request: nothing, response: file }),
+  "GET /*": query({ request: restOfPath, response: file }),
+  /** The lab, a simulated cluster in the browser that has nothing to do with this one. */
+  "GET /lab": query({ request: nothing, response: file }),
+  "GET /lab/*": query({ request: restOfPath, response: file }),
+  "GET /health": query({ request: nothing, response: json<{ readonly status: "ok" }>() }),
+  "GET /metrics": query({ request: nothing, response: file }),
+  /** The metrics of all nodes and routers, in every region. */
+  "GET /metrics/all": query({ request: nothing, response: file }),
+  ...clusterRoutes,
+  ...controlRoutes,
+  ...incidentRoutes,
+  ...runRoutes,
+  ...tableRoutes,
+};
+
+type Routes = typeof routes;
+
+export type RouteName = keyof Routes;
+
+/** The names of the routes that change nothing. */
+export type QueryName = { [Name in RouteName]: Routes[Name]["isQuery"] extends true ? Name : never }[RouteName];
+
+/** What a client sends: the body of a POST, the text that an asterisk matches, or else undefined. */
+export type RequestOf<Name extends RouteName> = v.InferInput<Routes[Name]["request"]>;
+
+/** The body of a successful response. */
+export type ResponseOf<Name extends RouteName> = Required<Routes[Name]["response"]>["body"];

@@ -193,7 +193,7 @@ test(
     const problems = all.problems.map((each) => ({ ...each, summary: "語".repeat(350) }));
     await publish().finish({ ...all, service: "node other.js", problems });
     await page.click("#to-drills");
-    const omitted = Number(/\d+/.exec(await page.innerText("#drills-page [data-key=omitted]")));
+    const omitted = Number(/\d+/.exec(await page.innerText("#drills-page .omitted")));
     assert.equal(await page.locator("#drills-page [data-number]").count(), 100 - omitted);
     assert.match(await page.innerText('#drills-page [data-number="15"]'), /azimuth drill all --recheck 15/);
     assert.equal(await page.getByRole("button", { name: "Check again" }).count(), 0);

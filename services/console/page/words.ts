@@ -19,6 +19,12 @@ export function clockText(at: number): string {
   return new Date(at).toLocaleTimeString("en-GB");
 }
 
+/** Formats the time of day, after the date unless that is today. */
+export function momentText(at: number): string {
+  const isToday = new Date(at).toDateString() === new Date().toDateString();
+  return isToday ? clockText(at) : dateText(at / 1000);
+}
+
 /** Formats the time of day with milliseconds. */
 export function instantText(at: number): string {
   return `${clockText(at)}.${String(Math.floor(at) % 1000).padStart(3, "0")}`;

@@ -340,7 +340,10 @@ function runReads(drills: DrillManager, experiments: ExperimentManager): Readonl
     "/api/drills": () => drills.list(),
     "/api/drills/report": () => drills.report(),
     "/api/drills/report/*": (_, id) => drills.report(id),
-    "/api/drills/runs": () => ({ status: 200, body: { runs: drills.archive.drills } }),
+    "/api/drills/runs": () => ({
+      status: 200,
+      body: { runs: drills.archive.drills, retention: drills.archive.retention },
+    }),
     "/api/experiments": () => experiments.list(),
     "/api/experiments/state": () => experiments.view(),
     "/api/experiments/report/*": (_, file) => experiments.report(file),

@@ -63,6 +63,10 @@ export class DrillArchive {
       .reverse();
   }
 
+  get retention(): string {
+    return this.#archive.retentionOf(`the last ${drillsMax} drills`);
+  }
+
   reportOf(id: string): string | undefined {
     return this.#archive.get(id)?.report?.();
   }

@@ -63,6 +63,7 @@ export class DrillOrders {
       until: null,
       outcome: null,
       findings: [],
+      ...this.#originOf(order),
     };
     this.#open = { order, view, action: undefined, ended: Promise.withResolvers() };
     this.#keepOpen(this.#open);
@@ -104,9 +105,21 @@ export class DrillOrders {
     const { name, description, isByHand, began } = open.view;
     // A fault during the steady state would leave a service without a verdict, so the page must not ask for one yet.
     const phase = isByHand && sent.phase === "steady" ? "preparing" : sent.phase;
-    open.view = { ...sent, name, description, isByHand, began, phase, until: isByHand ? null : sent.until };
+    const until = isByHand ? null : sent.until;
+    open.view = { ...open.view, ...sent, name, description, isByHand, began, phase, until };
     this.#keepOpen(open);
     return { status: 200, body: {} };
+  }
+
+  #originOf(order: DrillOrder): Pick<DrillView, "setting" | "recheck"> {
+    const [title, { value }] = [this.#runner?.setting?.title, order];
+    const asked = order.kind === "all" ? order.recheck : undefined;
+    const earlier = this.#archive.drills.find(({ id }) => id === asked?.drill);
+    const problem = earlier?.results?.problems.find(({ number }) => number === asked?.problem);
+    return {
+      ...(title !== undefined && value !== undefined && { setting: { title, value } }),
+      ...(earlier && problem && { recheck: { title: problem.title, earlier: earlier.recheck?.earlier ?? earlier.id } }),
+    };
   }
 
   #keepOpen(open: Open): void {

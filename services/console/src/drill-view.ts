@@ -33,6 +33,10 @@ export interface DrillView {
   readonly findings: readonly Finding[];
   /** Present for `azimuth drill all`, and for a drill that has found problems. */
   readonly results?: DrillResults | undefined;
+  /** The setting of the service with which an ordered drill ran. */
+  readonly setting?: { readonly title: string; readonly value: string } | undefined;
+  /** The title of the problem that the drill checks again, and the id of the drill that has all problems. */
+  readonly recheck?: { readonly title: string; readonly earlier: string } | undefined;
 }
 
 export interface DrillRun extends Pick<DrillView, "id" | "source" | "isByHand"> {

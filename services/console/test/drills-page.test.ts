@@ -75,7 +75,7 @@ test(
     );
     assert.equal(await page.isDisabled('[aria-label="Run long-kill"]'), true);
     await assertAccessible(page, "a running drill");
-    await page.click('#drills-page [data-key="stop"]');
+    await page.click("#drills-page .stop");
     assert.match(
       await page.innerText(".report"),
       /^No verdict long-kill .* from the console\s+The drill was stopped early\./,

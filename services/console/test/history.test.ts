@@ -141,7 +141,8 @@ test("a damaged file is logged, and the console starts without it", async (conte
   writeFileSync(join(folder, "drill-cli-1.json"), '{"vers');
   const { api } = start();
   const { faults } = (await api("history")) as ClusterHistory;
-  assert.deepEqual([await api("drills/runs"), faults.length, warnings.length], [{ runs: [] }, 1, 2]);
+  const { runs } = (await api("drills/runs")) as { runs: unknown };
+  assert.deepEqual([runs, faults.length, warnings.length], [[], 1, 2]);
 });
 
 test("a copied file, or damage that leaves valid JSON, is not restored, but a reformatted file is", async (context) => {

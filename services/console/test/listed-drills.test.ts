@@ -1,7 +1,7 @@
 // Tests which state the Drills page shows when its list of drills and the latest poll disagree.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { withPolledDrill } from "../page/listed-drills.js";
+import { withPolledDrill } from "../page/drills/listed-drills.ts";
 import type { DrillView } from "../src/drill-view.ts";
 
 const drill = (id: string, state: string, more: object = {}) =>

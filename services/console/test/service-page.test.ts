@@ -19,7 +19,7 @@ test(
     await assertAccessible(page, "a service");
     await page.getByLabel("Flaw of the shop").selectOption("<b>x</b>");
     await page.getByRole("button", { name: "Try every failure" }).click();
-    await page.waitForSelector("#drill [data-key=stop]");
+    await page.waitForSelector("#drill .stop");
     const order = await until("the runner has its order", () => runner.order);
     assert.partialDeepStrictEqual(order, { kind: "all", value: "<b>x</b>" });
 
@@ -40,7 +40,7 @@ test(
     assert.equal(await page.innerText("#drill li.bad"), "<i>Lost</i>: 0 orders.");
     await assertOnScreen(page, ["#users", "#balancer", "#zones", "#timeline svg", "#drill li.bad", "#heal-all"]);
     await assertAccessible(page, "a failed scenario");
-    await page.click("#drill [data-key=stop]");
+    await page.click("#drill .stop");
     await page.waitForSelector("text=all: no verdict");
     await page.setViewportSize({ width: 390, height: 844 });
     await assertAccessible(page, "a phone");

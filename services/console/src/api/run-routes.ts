@@ -18,6 +18,8 @@ export interface BuiltInDrill {
   readonly load: string | null;
   readonly steps: readonly string[];
   readonly plannedMs: number;
+  /** The reason why this cluster cannot run the drill, if there is one. */
+  readonly refusal?: string | undefined;
 }
 
 const drillCheck = action({ request: members({}), response: json<DrillView | null>() });
@@ -56,7 +58,11 @@ export const runRoutes = {
     request: onlyMembers({}),
     response: json<Awaited<ReturnType<typeof verdictResponse>>>(),
   }),
-  "GET /api/drills/runs": query({ request: nothing, response: json<{ readonly runs: readonly ListedDrill[] }>() }),
+  /** The latest drills, and a sentence that says for how long the console keeps them. */
+  "GET /api/drills/runs": query({
+    request: nothing,
+    response: json<{ readonly runs: readonly ListedDrill[]; readonly retention: string }>(),
+  }),
   /** The report of the latest drill, and that of the drill with an id. */
   "GET /api/drills/report": query({ request: nothing, response: file }),
   "GET /api/drills/report/*": query({ request: restOfPath, response: file }),

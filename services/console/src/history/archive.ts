@@ -34,6 +34,13 @@ export class Archive<Entry, Document extends object> {
     return this.#entryById.get(id);
   }
 
+  /** Returns the sentence that explains a missing entry. `kept` names the limit, such as "the last 20 drills". */
+  retentionOf(kept: string): string {
+    return this.#history === undefined
+      ? `The console keeps ${kept} in memory, so a restart removes them.`
+      : `The console keeps ${kept}, until the cluster's data is deleted.`;
+  }
+
   /** Adds an entry, or saves a changed one, which keeps its position. */
   save(entry: Entry): void {
     const { prefix, isOverLimit, idOf, encode } = this.#format;

@@ -1,15 +1,15 @@
-// Combines the two sources of the Drills page. The list of drills is read only while that page is shown, and its
-// responses can overtake each other, so it may be much older than the drill of the latest poll.
-
-/** @typedef {import("./drill.js").DrillView} DrillView */
+// Combines the two sources of the Drills page. The list of drills and the cluster's state are separate polls, so either
+// may be older than the other.
+import type { DrillView } from "../../src/drill-view.ts";
 
 /**
  * Returns the listed drills with the polled state of a running one. The list lacks a drill that the console runs
  * itself, until that has ended.
- * @param {readonly DrillView[]} listed @param {DrillView | null} polled
- * @returns {readonly DrillView[]}
  */
-export function withPolledDrill(listed, polled) {
+export function withPolledDrill<Drill extends DrillView>(
+  listed: readonly Drill[],
+  polled: Drill | null,
+): readonly Drill[] {
   if (polled === null) return listed;
   if (!listed.some(({ id }) => id === polled.id)) return [polled, ...listed];
   if (polled.outcome !== null) return listed;

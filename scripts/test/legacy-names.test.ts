@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { sourceFiles } from "../source-files.ts";
 
-test("only one module and the console's page have the legacy names of faults", () => {
+test("only one module has the legacy names of faults", () => {
   const legacyName = /disturbance|"partly"|(?<!class=)"answers"/;
   // Incidents, lessons and hand-ins have a member "answers", which is not a fault.
   const unrelated = /incident\/(grade|incident-routes)\.ts$|^tools\/lab\/.*\/(hand-in|lesson|saved-work)\.ts$/;
@@ -11,6 +11,5 @@ test("only one module and the console's page have the legacy names of faults", (
     .filter(({ path }) => /\.[cm]?[jt]sx?$/.test(path) && !/(^|\/)test\/|retired-words/.test(path))
     .filter(({ path, text }) => legacyName.test(unrelated.test(path) ? text.replaceAll('"answers"', "") : text))
     .map(({ path }) => path);
-  // The page reads the API's JSON in a browser, and cannot import that module.
-  assert.deepEqual(paths.toSorted(), ["packages/faults/src/legacy-names.ts", "services/console/page/diagram.js"]);
+  assert.deepEqual(paths.toSorted(), ["packages/faults/src/legacy-names.ts"]);
 });

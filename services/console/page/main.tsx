@@ -4,7 +4,6 @@ import "./page.css";
 import { render } from "preact";
 import { App } from "./app.tsx";
 import "./narrow-screen.css";
-import "./low-screen.css";
 import "./guest.css";
 
 document.querySelector("noscript")?.remove();

@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { TraceSpan } from "@azimuth/tracing/trace-types.ts";
 import { linkTo, parseRoute } from "../page/route.ts";
-import { layoutOf, periodAround } from "../page/timeline-layout.js";
 import { foldFailures } from "../page/requests/fold-failures.ts";
+import { layoutOf, periodAround } from "../page/cluster/timeline-layout.ts";
 
 test("an hour is drawn in wider bars that keep every failure and the slowest request", () => {
   const seconds = Array.from({ length: 3600 }, (_, index) => ({

@@ -1,12 +1,27 @@
 // The arithmetic of the timeline: its bars, the lanes of its faults, and its zoom. Lengths assume a font size of 16
 // pixels, so the timeline scales with the font. Nothing here changes the page.
+import type { LiveFault } from "@azimuth/drills/run/service/live-report.ts";
+import type { OutsideFault } from "@azimuth/faults/outside-fault.ts";
+import type { SeenFault } from "../../src/event-log.ts";
+import type { TrafficSecond } from "../../src/traffic-line.ts";
 
-/** @typedef {import("../src/traffic-line.ts").TrafficSecond} Second */
-/** @typedef {import("@azimuth/faults/outside-fault.ts").OutsideFault} OutsideFault */
-/** @typedef {import("@azimuth/drills/run/service/live-report.ts").LiveFault} LiveFault */
-/** @typedef {import("../src/event-log.ts").SeenFault | OutsideFault | LiveFault} SeenFault */
-/** @typedef {{ from: number, to: number }} Period */
-/** @typedef {ReturnType<typeof layoutOf>} Layout */
+export type Second = Pick<
+  TrafficSecond,
+  "from" | "answered" | "failed" | "retries" | "medianMs" | "p99Ms" | "longestMs"
+>;
+export type ShownFault = SeenFault | OutsideFault | LiveFault;
+export type Layout = ReturnType<typeof layoutOf>;
+
+export interface Period {
+  readonly from: number;
+  readonly to: number;
+}
+
+export interface History {
+  readonly seconds: readonly Second[];
+  readonly users?: readonly Second[];
+  readonly faults: readonly ShownFault[];
+}
 
 export const left = 50;
 export const laneHeight = 18;
@@ -15,15 +30,10 @@ const letterWidth = 7.4;
 const barWidthMin = 3;
 const barSeconds = [1, 2, 5, 10, 15, 30, 60];
 
-/**
- * @param {{ seconds: readonly Second[], users?: readonly Second[], faults: readonly SeenFault[] }} history
- * @param {Period} period @param {number} width
- */
-export function layoutOf({ seconds, users = [], faults }, { from, to }, width) {
+export function layoutOf({ seconds, users = [], faults }: History, { from, to }: Period, width: number) {
   const scale = (width - left) / (to - from);
-  const x = (/** @type {number} */ time) =>
-    Math.round((left + scale * (Math.min(to, Math.max(from, time)) - from)) * 10) / 10;
-  const timeAt = (/** @type {number} */ place) => Math.min(to, Math.max(from, from + (place - left) / scale));
+  const x = (time: number) => Math.round((left + scale * (Math.min(to, Math.max(from, time)) - from)) * 10) / 10;
+  const timeAt = (place: number) => Math.min(to, Math.max(from, from + (place - left) / scale));
   const stepMs = 1000 * (barSeconds.find((count) => count * 1000 * scale >= barWidthMin) ?? 60);
   const [shown = [], shownUsers = []] = [seconds, users].map((all) =>
     all.filter((one) => one.from >= from && one.from < to),
@@ -51,14 +61,10 @@ export function layoutOf({ seconds, users = [], faults }, { from, to }, width) {
   };
 }
 
-/**
- * Sums seconds. Percentiles cannot be summed, so the p99 is the worst second's and the p50 the median second's.
- * @param {readonly Second[]} seconds
- */
-export function sumOf(seconds) {
-  const sum = (/** @type {"answered" | "failed" | "retries"} */ field) =>
-    seconds.reduce((total, one) => total + one[field], 0);
-  const sorted = (/** @type {"medianMs" | "p99Ms" | "longestMs"} */ field) =>
+/** Sums seconds. Percentiles cannot be summed, so the p99 is the worst second's and the p50 the median second's. */
+export function sumOf(seconds: readonly Second[]) {
+  const sum = (field: "answered" | "failed" | "retries") => seconds.reduce((total, one) => total + one[field], 0);
+  const sorted = (field: "medianMs" | "p99Ms" | "longestMs") =>
     seconds.flatMap((one) => one[field] ?? []).toSorted((one, other) => one - other);
   const medians = sorted("medianMs");
   return {
@@ -74,9 +80,8 @@ export function sumOf(seconds) {
 /**
  * Gives each fault the first lane with room for its bar and its label, newest first. A fault for which no lane has room
  * gets the lane -1, and is only shaded.
- * @param {readonly SeenFault[]} faults @param {(time: number) => number} x @param {number} width
  */
-function bandsOf(faults, x, width) {
+function bandsOf(faults: readonly ShownFault[], x: (time: number) => number, width: number) {
   const lettersMax = Math.floor((width - left) / letterWidth);
   /** The leftmost position that each lane has used. */
   const used = Array.from({ length: lanesMax }, () => Infinity);
@@ -97,11 +102,8 @@ function bandsOf(faults, x, width) {
     });
 }
 
-/**
- * Returns the period of a given length around a time, moved so that it lies within the limits.
- * @param {{ middle: number, spanMs: number }} wanted @param {Period} limits @returns {Period}
- */
-export function periodAround({ middle, spanMs }, limits) {
+/** Returns the period of a given length around a time, moved so that it lies within the limits. */
+export function periodAround({ middle, spanMs }: { middle: number; spanMs: number }, limits: Period): Period {
   const to = Math.min(limits.to, Math.max(limits.from + spanMs, Math.round((middle + spanMs / 2) / 1000) * 1000));
   return { from: to - spanMs, to };
 }

@@ -1,15 +1,13 @@
 // Tests the view model that the page derives from one response of /api/now.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { catalogEntries } from "@azimuth/faults/catalog.ts";
-import { isNetworkFault } from "@azimuth/faults/fault-names.ts";
 import { missingCopyProblems } from "@azimuth/operator/status/healing.ts";
 import type { Fault } from "@azimuth/faults/fault.ts";
 import { serializeFault } from "@azimuth/faults/legacy-names.ts";
 import type { OutsideFault } from "@azimuth/faults/outside-fault.ts";
 import type { ClusterStatus, NodeState, PartitionView, ReplicaView } from "@azimuth/operator/cluster-status.ts";
 import { filterTables, pictureOf, rateText } from "../page/cluster/picture.ts";
-import { linksOf, networkKinds, processState, zoneState } from "../page/cluster/topology.ts";
+import { linksOf, processState, zoneState } from "../page/cluster/topology.ts";
 
 function partition(group: number, table: string | null, leader: string | null, items = 10): PartitionView {
   return {
@@ -256,8 +254,4 @@ test("the rate of requests omits the seconds whose records have not been read", 
     [0, 2_300, 5_000].map((readAt) => rateText(seconds, readAt)),
     ["–", "7", "3.2"],
   );
-});
-
-test("the page draws every network fault of the catalog on a link", () => {
-  assert.deepEqual(networkKinds, catalogEntries.map(({ name }) => name).filter(isNetworkFault));
 });

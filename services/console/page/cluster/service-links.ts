@@ -1,7 +1,8 @@
 // The links from a service's load balancer to the instance of each zone, and their states. Nothing here changes the
 // page.
+import { isNetworkFault } from "@azimuth/faults/fault-names.ts";
 import type { RegionPicture, ShownZone } from "./picture.ts";
-import { networkKinds, type Link } from "./topology.ts";
+import type { Link } from "./topology.ts";
 
 export const balancerName = "the load balancer";
 const stateByInstance: Readonly<Record<string, Link["state"]>> = {
@@ -31,9 +32,7 @@ export function serviceLinksOf({ zones, faults }: Pick<RegionPicture, "zones" | 
           state: stateByInstance[state] ?? "down",
           faults: faults.filter(
             ({ fault }) =>
-              networkKinds.includes(fault.kind) &&
-              !("from" in fault) &&
-              (fault.target === name || fault.target === own.name),
+              isNetworkFault(fault.kind) && !("from" in fault) && (fault.target === name || fault.target === own.name),
           ),
         };
         return { link, zone, isRemoved };

@@ -1,5 +1,6 @@
 // The links of the cluster diagram and their states, derived from the processes' reports and the active faults. The
 // diagram has one link between each two zones, and one from the routers to each zone. Nothing here changes the page.
+import { isNetworkFault } from "@azimuth/faults/fault-names.ts";
 import type { NodeView, ProcessView, RouterView } from "@azimuth/operator/cluster-status.ts";
 import type { DescribedFault } from "../../src/cluster-watch.ts";
 import type { RegionPicture, ShownZone } from "./picture.ts";
@@ -27,8 +28,6 @@ export interface Link {
 
 /** The name of the side that consists of all routers. */
 export const routersName = "the routers";
-/** The faults that lie on a link. The page cannot import the catalog, so a test compares the two. */
-export const networkKinds = ["cut", "delay", "loss"];
 
 export function linksOf({ zones, routers, faults }: Pick<RegionPicture, "zones" | "routers" | "faults">): Link[] {
   const sides: Side[] = [{ name: routersName, members: routers }, ...zones];
@@ -57,7 +56,7 @@ function linkOf(one: Side, other: Side, active: readonly DescribedFault[]): Link
 }
 
 function affects({ fault, processes }: DescribedFault, target: Process, peer: Process): boolean {
-  if (!networkKinds.includes(fault.kind)) return false;
+  if (!isNetworkFault(fault.kind)) return false;
   const isTarget = (one: Process) =>
     fault.target?.startsWith("leader of ") ? processes.includes(one.name) : isAt(one, fault.target);
   const from = "from" in fault ? fault.from : undefined;
@@ -97,6 +96,9 @@ export function processState(one: Process): string {
 
 /** Returns the faults of a process that neither its state nor a link shows, such as a slow disk. */
 export function ownFaults(faults: readonly DescribedFault[], name: string) {
-  const shownElsewhere = [...networkKinds, "kill", "pause", "stop", "restart"];
-  return faults.filter(({ fault, processes }) => processes.includes(name) && !shownElsewhere.includes(fault.kind));
+  const shownElsewhere = ["kill", "pause", "stop", "restart"];
+  return faults.filter(
+    ({ fault, processes }) =>
+      processes.includes(name) && !isNetworkFault(fault.kind) && !shownElsewhere.includes(fault.kind),
+  );
 }

@@ -1,0 +1,62 @@
+// The list of the active faults: those that were not injected, and then the injected ones, which can be healed.
+import type { ComponentChildren } from "preact";
+import { ActionButton } from "../components/action-button.tsx";
+import { durationText } from "../words.ts";
+import type { Picture } from "./picture.ts";
+
+/** Shows the list. `children` are the controls beside its heading. */
+export function ActiveFaults({
+  picture,
+  children,
+}: {
+  readonly picture: Picture;
+  readonly children: ComponentChildren;
+}) {
+  const { faults, at, isMystery } = picture;
+  const outside = picture.outsideFaults.filter(({ ended }) => ended === null);
+  const count = faults.length + outside.length;
+  return (
+    <>
+      <div id="faults-head" class="card-head">
+        <h2>Active faults{count > 1 && ` (${count})`}</h2>
+        {children}
+      </div>
+      <div id="faults">
+        {count === 0 ? (
+          <p class="quiet">{isMystery ? "The faults of the incident are hidden." : "No faults are active."}</p>
+        ) : (
+          <ul class="faults">
+            {outside.map(({ id, cause, sentence, since }) => (
+              <li key={id}>
+                <span class="fault-text">
+                  {sentence}{" "}
+                  <span class="rest">
+                    for {durationText(at - since)};{" "}
+                    {cause === "crash"
+                      ? "Heal all starts it, unless its agent does so first"
+                      : "it cannot be healed here"}
+                  </span>
+                </span>
+              </li>
+            ))}
+            {faults.map(({ id, sentence, fault, processes, until }) => (
+              <li key={id}>
+                <span class="fault-text">
+                  {sentence} <span class="quiet">{processes.filter((name) => name !== fault.target).join(", ")}</span>
+                  <span class="rest">{until === null ? "until healed" : `${durationText(until - at)} left`}</span>
+                </span>
+                <ActionButton
+                  what="Heal"
+                  aria-label={`Heal: ${sentence}`}
+                  send={(send) => send("POST /api/heal", { id })}
+                >
+                  Heal
+                </ActionButton>
+              </li>
+            ))}
+          </ul>
+        )}
+      </div>
+    </>
+  );
+}

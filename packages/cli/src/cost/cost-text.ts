@@ -1,8 +1,8 @@
 // Formats a cost report as two tables: the cost so far, and for a month.
 import { tableClasses, type TableClass } from "@azimuth/capacity/cost.ts";
 import { usageName } from "@azimuth/operator/capacity-messages.ts";
+import { dollarsText, type Cost, type CostReport, type TableCost } from "@azimuth/operator/cost-report.ts";
 import { textTable } from "../text-table.ts";
-import type { Cost, TableCost, CostReport } from "./cost-report.ts";
 
 const marks: Readonly<Record<TableClass, string>> = { STANDARD: "", STANDARD_INFREQUENT_ACCESS: "IA " };
 const kinds = [
@@ -34,14 +34,8 @@ function costTable(title: string, tables: readonly TableCost[], costsOf: CostsOf
       of: (one: TableCost) => costsOf(one)[tableClass][kind],
     })),
   );
-  const rows = tables.map((one) => [usageName(one), ...columns.map(({ of }) => dollars(of(one)))]);
-  const sums = columns.map(({ of }) => dollars(tables.reduce((sum, one) => sum + of(one), 0)));
+  const rows = tables.map((one) => [usageName(one), ...columns.map(({ of }) => dollarsText(of(one)))]);
+  const sums = columns.map(({ of }) => dollarsText(tables.reduce((sum, one) => sum + of(one), 0)));
   if (tables.length > 1) rows.push(["all", ...sums]);
   return textTable([title, ...columns.map(({ head }) => head)], rows);
-}
-
-/** Rounds to cents, or to two significant digits below one dollar. */
-function dollars(amount: number): string {
-  const digits = amount === 0 || amount >= 1 ? 2 : 1 - Math.floor(Math.log10(amount));
-  return amount.toFixed(Math.min(8, Math.max(2, digits)));
 }

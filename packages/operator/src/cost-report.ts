@@ -1,6 +1,6 @@
 // Estimates what the cluster's traffic would have cost on DynamoDB, on demand and provisioned, in both table classes:
 // so far, and for a month at the rate of the last hour. Each table and index is provisioned for its busiest minute of
-// the last hour.
+// the last hour. `azimuth cost` and the console show the report.
 import {
   capacityFor,
   hoursPerMonth,
@@ -12,9 +12,9 @@ import {
   type TableClass,
   type Units,
 } from "@azimuth/capacity/cost.ts";
-import type { CapacityReport, TableOrIndexUsage } from "@azimuth/operator/capacity-report.ts";
-import { usageName } from "@azimuth/operator/capacity-messages.ts";
-import type { PartitionView } from "@azimuth/operator/cluster-status.ts";
+import type { CapacityReport, TableOrIndexUsage } from "./capacity-report.ts";
+import { usageName } from "./capacity-messages.ts";
+import type { PartitionView } from "./cluster-status.ts";
 
 /** A cost under both billing modes, in the currency of the price list. */
 export interface Cost {
@@ -52,13 +52,13 @@ export function costReport(
   partitions: readonly PartitionView[],
   now: number,
 ): CostReport {
-  return { prices: priceList, tables: tables.map((usage) => costOf(usage, partitions, now)), problems };
+  const partitionsByName = Map.groupBy(partitions, ({ table }) => table);
+  const costs = tables.map((usage) => costOf(usage, partitionsByName.get(usageName(usage)) ?? [], now));
+  return { prices: priceList, tables: costs, problems };
 }
 
-function costOf(usage: TableOrIndexUsage, partitions: readonly PartitionView[], now: number): TableCost {
+function costOf(usage: TableOrIndexUsage, own: readonly PartitionView[], now: number): TableCost {
   const { table, index, since, sinceStart, lastHour, busiestMinute } = usage;
-  const name = usageName(usage);
-  const own = partitions.filter((partition) => partition.table === name);
   const stored = {
     bytes: own.reduce((sum, { bytes }) => sum + bytes, 0),
     items: own.reduce((sum, { items }) => sum + items, 0),
@@ -90,4 +90,10 @@ function costOf(usage: TableOrIndexUsage, partitions: readonly PartitionView[], 
 
 function byClass<Kind>(of: (tableClass: TableClass) => Kind): ByClass<Kind> {
   return Object.fromEntries(tableClasses.map((tableClass) => [tableClass, of(tableClass)])) as ByClass<Kind>;
+}
+
+/** Rounds to cents, or to two significant digits below one dollar. */
+export function dollarsText(amount: number): string {
+  const digits = amount === 0 || amount >= 1 ? 2 : 1 - Math.floor(Math.log10(amount));
+  return amount.toFixed(Math.min(8, Math.max(2, digits)));
 }

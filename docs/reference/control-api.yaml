@@ -58,6 +58,8 @@ x-internal-routes:
   - GET /api/tour
   - POST /api/tour/step
   - POST /api/tour/end
+  - GET /api/access
+  - POST /api/access/explain
   - POST /api/scrub
   - POST /api/split
   - POST /api/record

@@ -249,6 +249,7 @@ function allActions(deps: ConsoleDeps, config: ConsoleConfig, parts: ConsolePart
     "/api/move-leader": (body) => moveLeader(deps.fetchJson, config, body),
     "/api/scrub": (body) => requestScrub(deps.fetchJson, config, body),
     "/api/requests": (body) => sendRequest(access, body),
+    "/api/access/explain": (body) => access.call("ExplainAccess", body ?? {}),
     "/api/events": (body) => serveEvents(watch, body),
     "/api/heat": (body) => serveHeat(deps, config, body),
     "/api/locate": (body) => locateKey({ ...deps, status }, config, body),
@@ -288,6 +289,7 @@ function allReads(deps: ConsoleDeps, config: ConsoleConfig, parts: ConsoleParts)
       body: { ...statusFor(request, await watch.status()), ...watch.service.status() },
     }),
     "/api/service": () => ({ status: 200, body: watch.service.status() }),
+    "/api/access": () => access.call("DescribeAccess", {}),
     "/api/capacity": async () => {
       const report = await collectCapacity(deps.fetchJson, config);
       return { status: 200, body: { ...report, sentences: capacityMessages(report) } };

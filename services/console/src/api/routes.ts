@@ -1,6 +1,7 @@
 // The table of the console's routes, from which the server and the page derive their types. A route's name is like
 // "GET /api/status" or "GET /lab/*". The page imports only types from here.
 import type * as v from "valibot";
+import { accessRoutes } from "./access-routes.ts";
 import { clusterRoutes } from "./cluster-routes.ts";
 import { controlRoutes } from "./control-routes.ts";
 import { incidentRoutes } from "./incident-routes.ts";
@@ -19,6 +20,7 @@ export const routes = {
   "GET /metrics": query({ request: nothing, response: file }),
   /** The metrics of all nodes and routers, in every region. */
   "GET /metrics/all": query({ request: nothing, response: file }),
+  ...accessRoutes,
   ...clusterRoutes,
   ...controlRoutes,
   ...incidentRoutes,

@@ -46,6 +46,8 @@ export const routesByGuestAccess = {
   /** These are refused because they can show keys or items. The file of an experiment may have a sample of them. */
   confidential: [
     "POST /api/requests",
+    "GET /api/access",
+    "POST /api/access/explain",
     "POST /api/request-log",
     "POST /api/trace",
     "POST /api/record",

@@ -14,7 +14,9 @@ const noQuestion: Question = { Principal: "", Operation: "", Request: {}, Contex
 export function ExplainForm({ principals }: { readonly principals: readonly string[] }) {
   const [{ question, problem }, setAsked] = useState<{ readonly question?: Question; readonly problem?: string }>({});
   const isEnabled = question !== undefined;
-  const { data, error, isLoading, reload } = useQuery("POST /api/access/explain", question ?? noQuestion, { isEnabled });
+  const { data, error, isLoading, reload } = useQuery("POST /api/access/explain", question ?? noQuestion, {
+    isEnabled,
+  });
   function explain(form: HTMLFormElement): void {
     try {
       const next = questionOf(new FormData(form));
@@ -25,7 +27,7 @@ export function ExplainForm({ principals }: { readonly principals: readonly stri
       setAsked({ problem: (failure as Error).message });
     }
   }
-  const refusal = problem ?? error?.message;
+  const refusal = problem ?? error?.message.replace(/^ValidationException: /, "");
   return (
     <>
       <form

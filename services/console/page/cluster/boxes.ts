@@ -36,6 +36,11 @@ export function useMeasured<Measured>(
   return measured;
 }
 
+/** Returns an element's width in the units of a chart, whose font size is 16. */
+export function widthOf({ clientWidth }: HTMLElement): number {
+  return Math.round((16 * clientWidth) / Number.parseFloat(getComputedStyle(document.documentElement).fontSize));
+}
+
 export function rowIn(diagram: Element): Row {
   const row = diagram.querySelector(".zones")!;
   return {

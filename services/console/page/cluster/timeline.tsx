@@ -3,7 +3,7 @@
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { isGuest } from "../client.ts";
 import { clockText, msText, plural } from "../words.ts";
-import { useMeasured } from "./boxes.ts";
+import { useMeasured, widthOf } from "./boxes.ts";
 import { keptMs, useHistory } from "./history.ts";
 import type { RegionPicture } from "./picture.ts";
 import { laneHeight, layoutOf, periodAround, sumOf, type Layout, type Period } from "./timeline-layout.ts";
@@ -116,11 +116,6 @@ export function Timeline({ id, picture, selection, onSelect }: TimelineProps) {
       </p>
     </div>
   );
-}
-
-/** Returns an element's width in the units of the layout. */
-function widthOf({ clientWidth }: HTMLElement): number {
-  return Math.round((16 * clientWidth) / Number.parseFloat(getComputedStyle(document.documentElement).fontSize));
 }
 
 /** Returns a view that contains a selection. */

@@ -98,8 +98,9 @@ function Usage({ report, picture }: { readonly report: CapacityReport; readonly 
       </div>
       <p class="quiet">
         {rows.length > rowsMax && `The list has the ${rowsMax} busiest. `}
-        The costs are US dollars on DynamoDB in {prices.region}, at the Standard class's prices of {prices.date}. A month
-        extrapolates the last hour and includes storage. <code>azimuth cost</code> has every table, in both classes.
+        The costs are US dollars on DynamoDB in {prices.region}, at the Standard class's prices of {prices.date}. A
+        month extrapolates the last hour and includes storage. <code>azimuth cost</code> has every table, in both
+        classes.
       </p>
     </>
   );

@@ -2,9 +2,9 @@
 // right. A partition from before a split spans the rows of all its descendants. Pointing at the picture, or moving over
 // it with the arrow keys, shows the values of a cell.
 import type { TargetedPointerEvent } from "preact";
-import { useMemo, useState } from "preact/hooks";
+import { useMemo, useRef, useState } from "preact/hooks";
 import type { HeatMap } from "@azimuth/operator/heat/heat-map.ts";
-import { useWidth } from "../components/use-width.ts";
+import { useMeasured, widthOf } from "../cluster/boxes.ts";
 import { clockText } from "../words.ts";
 import { blockAt, layoutOf, movedPlace, placeAt, placeText, rateText, round } from "./heat-cells.ts";
 import type { Layout, Place } from "./heat-cells.ts";
@@ -25,10 +25,11 @@ const moveByKey = new Map<string, Place>([
 ]);
 
 export function HeatPicture({ map }: { readonly map: HeatMap }) {
-  const [host, width] = useWidth<HTMLDivElement>();
+  const host = useRef<HTMLDivElement>(null);
+  const width = useMeasured(host, widthOf) ?? 800;
   const [place, setPlace] = useState<Place>();
   const layout = layoutOf(map, width);
-  const shapes = useMemo(() => width > 0 && <Shapes map={map} layout={layout} />, [map, width]);
+  const shapes = useMemo(() => <Shapes map={map} layout={layout} />, [map, width]);
   function point({ currentTarget, clientX, clientY }: TargetedPointerEvent<SVGSVGElement>): void {
     const box = currentTarget.getBoundingClientRect();
     const scale = width / box.width;

@@ -15,7 +15,11 @@ interface RequestDetailsProps {
   readonly closeLink: string;
 }
 
-export function RequestDetails({ requestId, trace: { data: trace, error, isLoading }, closeLink }: RequestDetailsProps) {
+export function RequestDetails({
+  requestId,
+  trace: { data: trace, error, isLoading },
+  closeLink,
+}: RequestDetailsProps) {
   const section = useRef<HTMLElement>(null);
   const title = useRef<HTMLHeadingElement>(null);
   useLayoutEffect(() => {

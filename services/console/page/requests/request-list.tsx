@@ -65,7 +65,12 @@ export function RequestList({ parameters, open, onChange, children }: RequestLis
       <ol id="request-list" aria-busy={isBusy}>
         {!isBusy &&
           log?.requests.map((request) => (
-            <Row key={request.requestId} request={request} isOpen={request.requestId === open} parameters={parameters} />
+            <Row
+              key={request.requestId}
+              request={request}
+              isOpen={request.requestId === open}
+              parameters={parameters}
+            />
           ))}
       </ol>
     </section>

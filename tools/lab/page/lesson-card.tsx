@@ -1,9 +1,10 @@
 // The card of the current lesson: its step, its text with the definitions of new terms, its question, and the feedback
 // on the user's guess.
-import { useEffect, useRef } from "preact/hooks";
+import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 import type { Lesson } from "../src/lessons/lesson.ts";
 import { newTerms } from "../src/lessons/terms.ts";
 import type { View } from "../src/player/player.ts";
+import { markFinished } from "./finished-lessons.ts";
 import { Icon } from "./icon.tsx";
 import { openLesson } from "./lessons-panel.tsx";
 import { targetsOf } from "./reveal.ts";
@@ -18,9 +19,11 @@ export function LessonCard({ view }: { view: View }) {
     card.current?.scrollTo(0, 0);
     if (card.current !== null && !isPlaying) scrollToHighlight(card.current);
   }, [run, stops.length, isPlaying]);
-  if (lesson === undefined) return null;
   const stop = stops.at(-1);
   const number = bundled.lessons.findIndex(({ text }) => text === settings.lesson) + 1;
+  const finished = stop?.kind === "end" ? bundled.lessons[number - 1]?.name : undefined;
+  useLayoutEffect(() => void (finished !== undefined && markFinished(finished)), [finished]);
+  if (lesson === undefined) return null;
   const hasDiverged = stop?.kind === "diverged";
   const step = Math.max(1, stops.length);
   const terms = hasDiverged ? [] : newTerms(stops.map(({ text }) => text));

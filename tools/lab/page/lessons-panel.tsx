@@ -1,6 +1,7 @@
-// The list of lessons.
+// The list of lessons, with a mark on those that the user has finished.
 import type { View } from "../src/player/player.ts";
 import { openChallengeFile } from "./challenge-store.ts";
+import { isFinished } from "./finished-lessons.ts";
 import { startNewRun } from "./set-up-panel.tsx";
 import { bundled, sendCommand } from "./store.ts";
 
@@ -34,6 +35,7 @@ export function LessonsPanel({ view }: { view: View }) {
           <li>
             <button aria-current={lesson.text === view.settings.lesson} onClick={() => openLesson(lesson)}>
               {lesson.title}
+              {isFinished(lesson.name) && <b class="solved ok">✓ done</b>}
             </button>
           </li>
         ))}

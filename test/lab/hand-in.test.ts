@@ -181,8 +181,18 @@ test(
       await download.saveAs(file);
       assert.equal(check("ada.json", "--challenges", "choose-a-key", "--csv", "exercise-reports/ada.csv").status, 0);
       assert.match(report("ada.csv"), /,choose-a-key explanation\r\nAda,ada.json,1,1,,,,"'=One key, one hash."/);
-      await visitor.press(/Choose a partition key/, "Return to it");
+      await page.getByLabel("Replace these answers").setInputFiles(file);
+      await page.getByRole("dialog", { name: "Replace your answers with those of Ada?" }).waitFor();
+      await visitor.picture(`replace-${colorScheme}`);
+      await assertAccessible(page, "a question");
+      await visitor.press("Cancel", /Choose a partition key/, "Return to it");
+      await visitor.key("Escape");
+      assert.match(await visitor.read("Challenge"), /until another passes/, "the draft has outlasted both refusals");
+      await visitor.press("Return to it", "Discard");
       assert.match(await page.getByRole("status").innerText(), /^Passed/);
+      await visitor.press("All challenges, and hand-in");
+      await page.getByLabel("Replace these answers").setInputFiles(file);
+      await visitor.press("Replace", /Choose a partition key.*check again/);
       assert.deepEqual(visitor.problems, []);
       await page.close();
     }

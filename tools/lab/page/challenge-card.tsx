@@ -146,7 +146,7 @@ function Results({ challenge, variant }: { challenge: Challenge; variant: Varian
         <p class="kept">
           Your {savedWork().passed.includes(challenge.name) ? "passing" : "earlier"} answer is handed in until another
           passes.{" "}
-          <button class="link" onClick={() => discardDraft(challenge)}>
+          <button class="link" onClick={() => void discardDraft(challenge)}>
             Return to it
           </button>
         </p>

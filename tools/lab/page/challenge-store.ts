@@ -1,4 +1,5 @@
 // The state of the open challenge: its answer, its check in a worker, and the run that the timeline shows for it.
+import { confirmed } from "@azimuth/console/page/components/confirm.tsx";
 import { scenarioOf, startingAnswer } from "../src/challenges/answer.ts";
 import { parseChallenge, type Challenge } from "../src/challenges/challenge.ts";
 import type { CheckResult } from "../src/challenges/check-answer.ts";
@@ -101,7 +102,10 @@ export function setAnswer({ name }: Challenge, answer: unknown): void {
   save({ drafts: { ...drafts, [name]: isChanged ? answer : undefined } });
 }
 
-export function discardDraft(challenge: Challenge): void {
+/** Returns to the kept answer, if the student agrees. */
+export async function discardDraft(challenge: Challenge): Promise<void> {
+  const text = "Your changes since the answer that is handed in will be lost.";
+  if (!(await confirmed({ title: "Discard your draft?", text, action: "Discard" }))) return;
   setAnswer(challenge, savedWork().answers[challenge.name]);
   check(challenge);
 }

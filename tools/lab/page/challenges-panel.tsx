@@ -1,4 +1,5 @@
 // The list of challenges with the student's progress, and the file that they hand in.
+import { confirmed } from "@azimuth/console/page/components/confirm.tsx";
 import { parseStudent, studentLengthMax } from "../src/challenges/variant.ts";
 import { decodeHandIn, formatHandIn, handInBytesMax, parseHandIn } from "../src/hand-in/hand-in.ts";
 import { ReviewNote } from "./challenge-review.tsx";
@@ -94,7 +95,18 @@ async function restore(input: HTMLInputElement): Promise<void> {
   const bytes = await input.files?.[0]?.slice(0, handInBytesMax + 1).arrayBuffer();
   input.value = "";
   const handIn = bytes && orNotice(() => parseHandIn(decodeHandIn(new Uint8Array(bytes))));
-  if (handIn === undefined) return;
+  if (handIn === undefined || !(await mayReplaceWork(handIn.student))) return;
   save({ ...handIn, passed: [], kept: Object.keys(handIn.answers), drafts: {} });
   change({ notice: `The answers of ${handIn.student} are loaded. Check each one to see whether it passes.` });
+}
+
+async function mayReplaceWork(student: string): Promise<boolean> {
+  const { answers, explanations } = savedWork();
+  if (Object.keys(answers).length === 0 && Object.values(explanations).join("") === "") return true;
+  return confirmed({
+    title: `Replace your answers with those of ${student}?`,
+    text: "The answers, drafts and explanations in this browser will be lost. " +
+ "Download the hand-in file first to keep your answers.",
+    action: "Replace",
+  });
 }

@@ -22,6 +22,7 @@ import { SetUpPanel } from "./set-up-panel.tsx";
 import { change, onChange, bundled, state, tabs, sendCommand } from "./store.ts";
 import { handleKey, TimeBar } from "./time-bar.tsx";
 import { VerdictPanel } from "./verdict-panel.tsx";
+import "./page.css";
 
 const panels = {
   Lessons: LessonsPanel,

@@ -106,8 +106,8 @@ function speedName(speed: number): string {
 
 export function handleKey(event: KeyboardEvent): void {
   const { view } = state;
-  const isTyping = (event.target as Element).matches("input:not([type]), input[type=number], textarea, select");
-  if (view === undefined || isTyping || event.ctrlKey || event.metaKey || event.altKey) return;
+  const isElsewhere = (event.target as Element).matches("input:not([type]), input[type=number], textarea, select, dialog *");
+  if (view === undefined || isElsewhere || event.ctrlKey || event.metaKey || event.altKey) return;
   const changeSpeed = (by: number): Command => ({
     kind: "speed",
     speed: speeds[speeds.indexOf(view.speed) + by] ?? view.speed,

@@ -52,7 +52,7 @@ export async function buildLab(root: string): Promise<BuiltLab> {
   const results = await Promise.all([
     build({
       ...common,
-      entryPoints: ["page.tsx", "page.css", "index.html"].map((name) => join(lab, "page", name)),
+      entryPoints: ["page.tsx", "index.html"].map((name) => join(lab, "page", name)),
       loader: { ".html": "copy" },
       define: { bundledLessons: JSON.stringify(bundled) },
     }),

@@ -132,7 +132,7 @@ test("the page shows regions and links, and cuts, kills and heals them", needsBr
     .waitFor();
   await press("Zones of us-east-2");
   await press("Kill us-east-2/az-1");
-  await page.getByText("2 of 3 regions are up; us-east-2 is degraded; faults affect 1 link.").waitFor();
+  await page.getByText("3 of 3 regions are up; us-east-2 is degraded; faults affect 1 link.").waitFor();
   await assertAccessible(page, "the diagram of regions");
   await press("Heal the link between us-east-1 and us-west-2");
   await press("More faults for us-west-2");

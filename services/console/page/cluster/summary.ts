@@ -43,9 +43,11 @@ export function summaryOfRegions(
   regions: readonly { name: string; state: string; picture: { summary: Summary } }[],
   links: NonNullable<ClusterStatus["links"]>,
 ): Summary {
+  // A region that is degraded or cut off still serves requests.
+  const down = regions.filter(({ state }) => state === "down").length;
   const failing = regions.filter(({ state }) => state !== "up").map(({ name, state }) => `${name} is ${state}`);
   const faulty = links.filter(({ state }) => state === "cut" || state === "impaired").length;
-  const up = `${regions.length - failing.length} of ${regions.length} regions are up`;
+  const up = `${regions.length - down} of ${regions.length} regions are up`;
   const parts = [up, ...failing, ...(faulty === 0 ? [] : [`faults affect ${plural(faulty, "link")}`])];
   const isBad = regions.some(({ picture }) => picture.summary.severity === "bad");
   return { text: `${parts.join("; ")}.`, severity: isBad ? "bad" : parts.length > 1 ? "warn" : "good" };

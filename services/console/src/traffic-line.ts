@@ -56,6 +56,8 @@ const durationsMax = 5_000;
 
 interface Second {
   answered: number;
+  /** The successes that ended in each millisecond, for the last minute. A fault begins within a second. */
+  answeredByMs?: Uint16Array | undefined;
   failed: number;
   retries: number;
   longestMs: number;
@@ -109,8 +111,9 @@ export class TrafficLine {
       isApplication(userAgent),
     )) {
       agesMs.forEach((ageMs, position) => {
-        const second = this.#secondAt(Math.floor((now - clockOffset - ageMs) / secondMs));
-        second.answered++;
+        const ended = now - clockOffset - ageMs;
+        const second = this.#secondAt(Math.floor(ended / secondMs));
+        countSuccess(second, ended);
         const ms = (durationsUs[position] ?? 0) / 1_000;
         addDuration(second, ms);
         if (isSingleItem) countItem(second, ms);
@@ -189,12 +192,15 @@ export class TrafficLine {
     Object.assign(this.after, after);
   }
 
-  /** Sums the requests that ended between two timestamps, rounded to seconds. */
+  /** Sums the requests that ended in the seconds of a period, apart from the successes before its start. */
   sum(from: number, to: number): TrafficSum {
     const sum = { answered: 0, failed: 0, retries: 0, longestMs: null as number | null };
     for (let number = Math.floor(from / secondMs); number * secondMs <= to; number++) {
       const { answered, failed, retries, longestMs } = this.#describe(number);
-      sum.answered += answered;
+      const byMs = this.#seconds.get(number)?.answeredByMs ?? [];
+      const earlier = [...byMs.slice(0, Math.max(0, from - number * secondMs))].reduce((all, one) => all + one, 0);
+      if (answered - earlier + failed + retries === 0) continue;
+      sum.answered += answered - earlier;
       sum.failed += failed;
       sum.retries += retries;
       if (longestMs !== null) sum.longestMs = Math.max(sum.longestMs ?? 0, longestMs);
@@ -220,7 +226,7 @@ export class TrafficLine {
     addDuration(second, ended - first);
     if (!hasFailed(request)) {
       if (singleItemOperations.includes(request.operation)) countItem(second, ended - began);
-      return void second.answered++;
+      return countSuccess(second, ended);
     }
     second.errors++;
     second.errorNames ??= new Set();
@@ -277,6 +283,7 @@ export class TrafficLine {
     const oldest = Math.floor(now / secondMs) - secondsKept;
     for (const [number, second] of this.#seconds) {
       if (number < oldest) this.#seconds.delete(number);
+      if (number * secondMs < now - callMsMax) second.answeredByMs = undefined;
       if (second.durations === undefined || number * secondMs > now - samplesKeptMs) continue;
       percentilesOf(second);
       second.durations = undefined;
@@ -289,6 +296,11 @@ export class TrafficLine {
 
 function isApplication(client: string): boolean {
   return !ownAgents.some((agent) => client.includes(agent));
+}
+
+function countSuccess(second: Second, ended: number): void {
+  second.answered++;
+  (second.answeredByMs ??= new Uint16Array(secondMs))[Math.floor(ended) % secondMs]!++;
 }
 
 function countItem(second: Second, ms: number): void {

@@ -183,3 +183,12 @@ test("the recent failures are named by all of their errors, and a load's recorde
   line.take(records("a", 20_000), 20_000);
   assert.equal(line.sum(5_000, 5_000).failed, 2);
 });
+
+test("the sum from a fault's start omits the calls that succeeded earlier in the same second", () => {
+  const line = new TrafficLine();
+  const successes = [{ userAgent: "app", agesMs: [700], durationsUs: [1_000] }];
+  line.take({ ...records("a", 10_000, request(1, 9_100), request(2, 9_499)), successes }, 10_000);
+  assert.deepEqual(line.sum(9_500, 12_500), { answered: 0, failed: 0, retries: 0, longestMs: null });
+  line.take(records("a", 11_000, request(3, 9_500), request(4, 10_100)), 11_000);
+  assert.equal(line.sum(9_500, 12_500).answered, 2);
+});

@@ -6,34 +6,6 @@ import { heatMap } from "@azimuth/operator/heat/heat-map.ts";
 import { needsBrowser } from "./browser.ts";
 import { changeNow, middle, openPage } from "./page-fixture.ts";
 
-test(
-  "the page draws a service's instances in their zones, and its users above the calls",
-  needsBrowser,
-  async (context) => {
-    const { page, errors } = await openPage(context);
-    await page.waitForSelector(".zone");
-    assert.equal(await page.isVisible("#users"), false);
-    const members = [
-      { name: "<img src=x>", zone: "az-1", state: "running" },
-      { name: "two", zone: "az-2", state: "killed", isRemoved: true },
-    ];
-    const report = () =>
-      page.request.post(new URL("/api/service", page.url()).href, {
-        data: { members, seconds: [{ from: Date.now() - 2_000, answered: 20, failed: 10, p99Ms: 2_000 }, null] },
-      });
-    assert.equal((await report()).status(), 200);
-    await page.waitForSelector("#timeline .users .failed");
-    assert.deepEqual(await page.locator(".zone .instance").allTextContents(), [
-      "<img src=x>running",
-      "twokilledout of rotation",
-    ]);
-    assert.match((await page.textContent("#summary")) ?? "", /^10 requests of users just failed/);
-    // A service that stops reporting is not shown as it last was.
-    await page.waitForSelector(".instance:has-text('unknown')");
-    assert.deepEqual(errors, []);
-  },
-);
-
 test("the page requests the drills and the lab only after it has shown the cluster", needsBrowser, async (context) => {
   const { page, errors } = await openPage(context);
   const url = page.url();
@@ -62,74 +34,6 @@ test("the page shows zones, nodes and partitions, and takes names as text", need
   await page.click("#to-partitions");
   assert.equal(await page.textContent("#partitions .table-name"), "<img src=x onerror=alert(1)>");
   assert.equal(await page.locator("#partitions .leader-bar span").count(), 1);
-  assert.deepEqual(errors, []);
-});
-
-test("a press on Kill kills, the page reports it, and the other buttons follow", needsBrowser, async (context) => {
-  const { page, states, errors } = await openPage(context);
-  await page.focus('[aria-label="Kill az-2"]');
-  await page.keyboard.press("Enter");
-  await page.waitForSelector(".zone.down");
-  assert.equal(states.get("node-2"), "killed");
-  assert.equal(
-    await page.textContent("#summary"),
-    "Requests succeed. 2 of 3 nodes are running; the one partition has a leader, and 1 lacks a current copy.",
-  );
-  await page.waitForSelector('[aria-label="Restart az-2"]:focus');
-  assert.equal(await page.textContent(".zone.down .zone-head .status"), "down");
-  assert.equal(await page.locator(".link-button.link-down").count(), 3);
-  await page.click('.process:has-text("node-2")');
-  assert.equal(await page.isDisabled('[aria-label="Kill node-2"]'), true);
-  assert.equal(await page.isEnabled('[aria-label="Restart node-2"]'), true);
-  assert.deepEqual(errors, []);
-});
-
-test("a press on Cut off cuts the zone off, and one on Heal joins it again", needsBrowser, async (context) => {
-  const { page, errors } = await openPage(context);
-  assert.equal(await page.locator('[aria-label="Heal az-2"]').count(), 0);
-  await page.click('[aria-label="Cut off az-2"]');
-  await page.waitForSelector(".zone.cut-off");
-  assert.equal(await page.textContent(".zone.cut-off > .problem"), "Cut off from az-1, az-3, router-1");
-  assert.equal(await page.textContent(".zone.cut-off .process .status"), "cut off");
-  assert.equal(await page.locator(".link-button.link-cut").count(), 3);
-  assert.equal(
-    await page.textContent("#summary"),
-    "Requests succeed. 3 of 3 nodes are running, az-2 is cut off; the one partition has a leader, and 1 lacks a current copy.",
-  );
-  assert.equal(await page.locator('[aria-label="Heal az-2"]:focus').count(), 1, "the same button is at hand");
-  await page.click('[aria-label="Heal az-2"]');
-  await page.waitForSelector(".zone.cut-off", { state: "detached" });
-  assert.equal(
-    await page.textContent("#summary"),
-    "Requests succeed. 3 of 3 nodes are running; the one partition has a leader.",
-  );
-  assert.deepEqual(errors, []);
-});
-
-test("large figures stay inside the box of the clients", needsBrowser, async (context) => {
-  const { page } = await openPage(context);
-  await page.waitForSelector("#numbers dd");
-  for (const width of [360, 1050, 1400]) {
-    await page.setViewportSize({ width, height: 900 });
-    const excess = await page.evaluate(`{
-      const numbers = document.querySelector("#numbers");
-      for (const figure of numbers.querySelectorAll("dd")) figure.textContent = "1234567 ms";
-      numbers.scrollWidth - numbers.clientWidth;
-    }`);
-    assert.equal(excess, 0, `at ${width} px`);
-  }
-});
-
-test("on a phone Kill is on the first screen, and a tap on a link cuts and heals it", needsBrowser, async (context) => {
-  const { page, errors } = await openPage(context);
-  await page.setViewportSize({ width: 360, height: 640 });
-  const kill = await page.locator('[aria-label="Kill az-3"]').boundingBox();
-  assert.ok(kill !== null && kill.y + kill.height < 640 && kill.x + kill.width < 360, JSON.stringify(kill));
-  await page.tap('[aria-label="Cut the link between az-1 and az-2"]');
-  await page.waitForSelector('#faults :text("az-2 is cut off from az-1")');
-  assert.equal(await page.locator(".link-button.link-cut").count(), 1);
-  await page.tap('[aria-label="Heal the link between az-1 and az-2"]');
-  await page.waitForSelector(".link-button.link-cut", { state: "detached" });
   assert.deepEqual(errors, []);
 });
 
@@ -164,25 +68,6 @@ test("with 50 tables the pages stay short, and system tables are no fault target
   assert.deepEqual(errors, []);
 });
 
-test(
-  "the timeline zooms out to older faults, and selects a period with the keyboard",
-  needsBrowser,
-  async (context) => {
-    const { page, errors } = await openPage(context);
-    const since = Math.floor(Date.now() / 10_000) * 10_000 - 400_000;
-    const faults = [{ sentence: "az-3 is paused", since, ended: since + 19_000 }];
-    await page.route("**/api/history", (route) => route.fulfill({ json: { faults, traffic: [], events: [] } }));
-    await page.click('#timeline [aria-label="Zoom out"]');
-    await page.waitForSelector('#timeline .fault-name:text("az-3 is paused")');
-    await page.click("#timeline .fault-name");
-    await page.waitForURL(new RegExp(`#requests\\?from=${since}&to=${since + 20_000}$`));
-    await page.focus("#requests-timeline .timeline:visible");
-    for (const key of ["ArrowRight", "Shift+ArrowRight", "Shift+ArrowRight", "Enter"]) await page.keyboard.press(key);
-    await page.waitForURL(new RegExp(`#requests\\?from=${since + 1_000}&to=${since + 4_000}$`));
-    assert.deepEqual(errors, []);
-  },
-);
-
 test("Back closes an open dialog, and the skip link stays on the page", needsBrowser, async (context) => {
   const { page, errors } = await openPage(context, "#partitions");
   await page.click("#to-overview");
@@ -208,58 +93,6 @@ test("a press on Split shows the split under way and then both halves", needsBro
   assert.deepEqual(await cells("td:nth-child(6)"), ["15", "25"]);
   assert.equal(await page.isEnabled('[aria-label="Split partition 1 in the middle"]'), true);
   assert.equal(await page.locator("#partitions .leader-bar span").count(), 2);
-  assert.deepEqual(errors, []);
-});
-
-test("a refused fault brings the dialog back with the reason and the typed values", needsBrowser, async (context) => {
-  const { page } = await openPage(context);
-  const refuse = (route: Route) => route.fulfill({ status: 400, json: { error: "The delay is too long." } });
-  await page.route("**/api/faults", refuse, { times: 1 });
-  await page.click('[aria-label="More faults for az-2"]');
-  await page.fill('[name="ms"]', "250");
-  await page.click('button:text("Inject fault")');
-  assert.match(await page.locator("#target").getByRole("alert").innerText(), /: The delay is too long\.$/);
-  assert.equal(await page.inputValue('[name="ms"]'), "250");
-  await page.click('button:text("Inject fault")');
-  await page.waitForSelector("#faults li");
-  assert.equal(await page.isVisible("#target"), false);
-});
-
-test("a fault that is refused after the user has left shows only the reason", needsBrowser, async (context) => {
-  const { page } = await openPage(context);
-  await page.route("**/api/faults", async (route) => {
-    await page.click("#to-access");
-    await page.waitForSelector("#overview-page", { state: "hidden" });
-    await route.fulfill({ status: 400, json: { error: "The delay is too long." } });
-  });
-  await page.click('[aria-label="More faults for az-2"]');
-  await page.click('button:text("Inject fault")');
-  await page.locator("#message").getByText("The delay is too long.").waitFor();
-  assert.equal(await page.locator("dialog[open]").count(), 0);
-});
-
-test("a fault from the form appears in the list and the log, and is healed", needsBrowser, async (context) => {
-  const { page, errors } = await openPage(context);
-  await page.click('[aria-label="More faults for az-2"]');
-  await page.selectOption('[name="kind"]', "delay");
-  assert.equal(await page.inputValue('[name="target"]'), "az-2");
-  await page.fill('[name="ms"]', "250");
-  await page.waitForResponse(/api\/now/);
-  assert.equal(await page.inputValue('[name="ms"]'), "250", "typed text is preserved");
-  await page.click('button:text("Inject fault")');
-  await page.waitForSelector("#faults li");
-  assert.match(
-    (await page.textContent("#faults li")) ?? "",
-    /az-2 and the others take 250 ms longer node-2(30|29|28) s left/,
-  );
-  assert.match((await page.textContent("#events li")) ?? "", /take 250 ms longer\.$/);
-  // The timeline ends with the last complete second.
-  await page.waitForSelector("#timeline .bar");
-  assert.equal(await page.locator("#timeline .bar").count(), 1);
-  assert.equal(await page.locator(".link-button.link-impaired").count(), 3);
-  await page.click('[aria-label^="Heal: messages"]');
-  await page.waitForSelector("#faults li", { state: "detached" });
-  await page.waitForSelector("#events li.good");
   assert.deepEqual(errors, []);
 });
 

@@ -31,7 +31,7 @@ export function FaultForm({ picture, kinds, target, onDone }: FaultFormProps) {
   const inject = useAction(kind.title, async (send, form: FormData) => {
     const typed = (name: string) => String(form.get(name) ?? "");
     const text = kind.confirmation?.replace("TARGET", () => typed("target"));
-    if (text !== undefined && !(await confirmed({ title: kind.title, text, action: "Continue" }))) return;
+    if (text !== undefined && !(await confirmed({ title: kind.title, text, action: "Inject" }))) return;
     const duration = typed("seconds") === "0" ? {} : { forMs: Number(typed("seconds")) * 1000 };
     await send("POST /api/faults", { kind: kind.name, ...parametersOf(kind, typed), ...duration });
     onDone();

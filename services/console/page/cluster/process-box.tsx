@@ -39,7 +39,7 @@ export function ProcessBox({ process, picture, onOpen, contents }: ProcessBoxPro
       {own.map(({ id, fault, sentence }) => (
         <span key={id} class="note warn" title={sentence}>
           <Icon name="fault" />
-          {faultLabel(fault.kind)}
+          {findCatalogEntry(fault.kind)?.title ?? fault.kind}
         </span>
       ))}
       {isStarved && (
@@ -78,11 +78,6 @@ function Leaders({ count, total }: { readonly count: number; readonly total: num
       leads {count}
     </span>
   );
-}
-
-function faultLabel(kind: string): string {
-  const name = findCatalogEntry(kind)?.name ?? kind;
-  return name === "responses" ? "faulty responses" : name.replaceAll("-", " ");
 }
 
 /** Returns a name without its region, which the diagram's title has. */

@@ -9,6 +9,7 @@ import { problemsHeadline } from "@azimuth/drills/report/problems/problem-text.t
 import { serviceTitleOf, showProblemsOf } from "@azimuth/drills/report/problems/shown-problem.ts";
 import { listAt, numberAt, stringAt } from "@azimuth/operator/json-fields.ts";
 import { parseResults, problemViewOf, type DrillResults } from "./drill-results.ts";
+import type { Recovery } from "./incident/effects/recovery.ts";
 import { findingsOf, type Finding } from "./verdict-findings.ts";
 
 export interface DrillView {
@@ -29,6 +30,8 @@ export interface DrillView {
   /** The planned time of the verdict, or null for a manual drill. */
   readonly until: number | null;
   readonly outcome: DrillVerdict["outcome"] | null;
+  /** Present for the drill of a mystery incident: how its clients recovered. */
+  readonly recovery?: Recovery["kind"];
   /** A summary of the verdict. */
   readonly findings: readonly Finding[];
   /** Present for `azimuth drill all`, and for a drill that has found problems. */

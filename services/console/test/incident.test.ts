@@ -462,6 +462,17 @@ test("no incident starts while a node is drained", async () => {
   assert.equal(incidents.isBusy, false);
 });
 
+test("a link without a debrief says whether the limit or a loss of the data has removed it", () => {
+  const explain = (kept: number, id: string) => {
+    const debriefs = Array.from({ length: kept }, (_, at) => ({ id: `incident-${500 + at}`, began: 500 + at }));
+    const load = (name: string, take: (saved: object) => void) => name === "debrief-" && debriefs.forEach(take);
+    return new IncidentManager({ history: { load } } as unknown as IncidentDeps, cluster).explainMissing(id);
+  };
+  assert.match(explain(100, "incident-499"), /keeps only the last 100/);
+  assert.match(explain(100, "incident-900"), /another cluster/);
+  assert.match(explain(99, "incident-499"), /has been deleted/);
+});
+
 test("the clean-up continues after a failure, and names all that remains", async () => {
   let hours = 0;
   const deps = {

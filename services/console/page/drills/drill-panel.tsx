@@ -4,7 +4,7 @@ import { isGuest } from "../client.ts";
 import type { Picture } from "../cluster/picture.ts";
 import { hasResults, ProblemList, ScenarioTable } from "./drill-results.tsx";
 import { FindingList, RunningDrill, StartForm } from "./drill.tsx";
-import { outcomes, reportLink } from "./outcomes.ts";
+import { outcomeOf, reportLink } from "./outcomes.ts";
 import { ServiceDrill } from "./service-drill.tsx";
 import { useStarter, type Starter } from "./start-drill.tsx";
 import "./drills.css";
@@ -31,7 +31,7 @@ function ClusterDrill({ starter }: { readonly starter: Starter }) {
 }
 
 function Verdict({ drill }: { readonly drill: DrillView }) {
-  const { tone, words } = outcomes[drill.outcome ?? "none"];
+  const { tone, words } = outcomeOf(drill);
   return (
     <div class={`verdict ${tone}`} role="status">
       {/* The findings push the timeline off the screen, and a terminal has already shown those of its own drill. */}

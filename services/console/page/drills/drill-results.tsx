@@ -6,7 +6,7 @@ import type { DrillView } from "../../src/drill-view.ts";
 import { Icon } from "../components/icon.tsx";
 import type { icons } from "../marks.ts";
 import { linkTo } from "../route.ts";
-import { outcomes, reportLink } from "./outcomes.ts";
+import { outcomeOf, reportLink } from "./outcomes.ts";
 
 export type Drill = DrillView & { readonly hasReport?: boolean };
 export type DrillWithResults = Drill & { readonly results: DrillResults };
@@ -35,7 +35,7 @@ interface ResultsProps {
 export function ResultsHead({ drill, children }: ResultsProps & { readonly children: ComponentChildren }) {
   const { id, outcome, hasReport, results } = drill;
   const { service, headline, problems, capacity = [] } = results;
-  const tone = problems.some(({ isAccepted }) => !isAccepted) ? "bad" : outcome === null ? "" : outcomes[outcome].tone;
+  const tone = problems.some(({ isAccepted }) => !isAccepted) ? "bad" : outcome === null ? "" : outcomeOf(drill).tone;
   return (
     <div class="results-head">
       <div role="status">

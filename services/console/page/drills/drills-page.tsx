@@ -16,7 +16,7 @@ import {
 import { DrillButtons, FindingList } from "./drill.tsx";
 import { withPolledDrill } from "./listed-drills.ts";
 import { OfferCards } from "./offer-cards.tsx";
-import { outcomes, reportLink } from "./outcomes.ts";
+import { outcomeOf, reportLink } from "./outcomes.ts";
 import { RunningCard } from "./running-card.tsx";
 import { checkButton, RecheckNote, ServiceForm } from "./service-drill.tsx";
 import { useStarter, type Starter } from "./start-drill.tsx";
@@ -83,7 +83,7 @@ function ResultsCard({ drill, starter, isBusy, isLatest }: ResultsCardProps) {
     (problem.check !== "" && isLatest && outcome !== null && <code>{problem.check}</code>);
   const hasProblems = results.problems.length + results.omitted > 0;
   const state =
-    outcome === null || results.scenarios.length > 0 ? sentence : `${name}: ${outcomes[outcome].words.toLowerCase()}`;
+    outcome === null || results.scenarios.length > 0 ? sentence : `${name}: ${outcomeOf(drill).words.toLowerCase()}`;
   return (
     <section class="card drill-results">
       <div>
@@ -107,8 +107,8 @@ function ResultsCard({ drill, starter, isBusy, isLatest }: ResultsCardProps) {
 }
 
 function ReportRow({ drill, isOpen }: { readonly drill: Drill; readonly isOpen: boolean }) {
-  const { id, name, began, source, outcome, hasReport, results, setting } = drill;
-  const { tone, words } = outcomes[outcome ?? "none"];
+  const { id, name, began, source, hasReport, results, setting } = drill;
+  const { tone, words } = outcomeOf(drill);
   return (
     <div class="report">
       <details open={isOpen}>

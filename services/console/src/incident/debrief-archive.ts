@@ -8,7 +8,8 @@ export interface KeptDebrief extends Pick<IncidentRecord, "id" | "began"> {
   readonly debrief: Debrief;
 }
 
-export type ListedDebrief = Pick<KeptDebrief, "id" | "began"> & Pick<Debrief, "name" | "seed" | "grade" | "mitigation">;
+export type ListedDebrief = Pick<KeptDebrief, "id" | "began"> &
+  Pick<Debrief, "name" | "seed" | "grade" | "mitigation" | "recovery">;
 
 export const debriefsMax = 100;
 

@@ -7,7 +7,8 @@ import { claimCluster } from "../control/claim-cluster.ts";
 import { ControlError } from "../control/control-error.ts";
 import { readMembers } from "../control/read-members.ts";
 import { Archive } from "../history/archive.ts";
-import { debriefFormat, debriefOf, type KeptDebrief, type ListedDebrief } from "./debrief-archive.ts";
+import { causes } from "./causes.ts";
+import { debriefFormat, debriefOf, debriefsMax, type KeptDebrief, type ListedDebrief } from "./debrief-archive.ts";
 import { drawnIncidents, drawSeed, incidentOf, incidentSeedMax, isIncidentSeed, withPlayed } from "./draw.ts";
 import { forActions, type IncidentCluster, type IncidentDeps } from "./incident-deps.ts";
 import type { IncidentRecord } from "./incident-record.ts";
@@ -81,13 +82,14 @@ export class IncidentManager {
   /** The kept debriefs, newest first. */
   get debriefs(): readonly ListedDebrief[] {
     return this.#debriefs.entries
-      .map(({ id, began, debrief: { name, seed, grade, mitigation } }) => ({
+      .map(({ id, began, debrief: { name, seed, grade, mitigation, recovery } }) => ({
         id,
         began,
         name,
         seed,
         grade,
         mitigation,
+        recovery,
       }))
       .reverse();
   }
@@ -97,6 +99,20 @@ export class IncidentManager {
     if (id === this.#record?.id) return this.view;
     const kept = this.#debriefs.get(id);
     return kept === undefined ? { state: "none" } : this.#endedView(kept, "ended");
+  }
+
+  /** Says why the incident with an id has no debrief. The id has the time at which its incident began. */
+  explainMissing(id: string): string {
+    if (id === this.#record?.id) return "This incident is still running. Its debrief appears when it ends.";
+    const began = Number(/^incident-(\d+)$/.exec(id)?.[1]);
+    if (Number.isNaN(began)) return "There is no such debrief, because the link has no id of an incident.";
+    const { entries } = this.#debriefs;
+    if (entries.length >= debriefsMax && entries.every((kept) => kept.began > began)) {
+      return `This debrief is gone, because the console keeps only the last ${debriefsMax}.`;
+    }
+    return this.#deps.history === undefined
+      ? "There is no such debrief. This console keeps debriefs only until it stops, or the link is of another cluster."
+      : "There is no such debrief. The link is of another cluster, or the cluster's data has been deleted since.";
   }
 
   /** Starts the incident of `{ name?, document?, seed? }`, or throws a ControlError. */
@@ -181,6 +197,15 @@ export class IncidentManager {
       hasBalancer: this.#cluster.balancer !== undefined,
     });
     if (typeof plan === "string") throw new ControlError(400, plan);
+    // Whoever names an incident knows what it is, but a seed gives one that the participants expect to mitigate.
+    const isOfRouters = plan.steps.some(({ cause }) => causes[cause].scope === "routers");
+    if (isOfRouters && name === undefined && document === undefined && this.#cluster.balancer === undefined) {
+      throw new ControlError(
+        400,
+        `The incident of the seed ${drawn} can be mitigated only with a load balancer, and this cluster has none. ` +
+          "Choose another seed, or play it in Docker Compose.",
+      );
+    }
     return { plan, isBuiltIn: document === undefined };
   }
 

@@ -12,7 +12,6 @@ import { ControlError } from "../control/control-error.ts";
 import { readMembers } from "../control/read-members.ts";
 import { withoutKeys } from "../sharing/without-keys.ts";
 import type { CauseName } from "./causes.ts";
-import { debriefsMax } from "./debrief-archive.ts";
 import { debriefMarkdown, diagnosisText } from "./debrief.ts";
 import { nextHint } from "./hints.ts";
 import { errorOf } from "./incident-deps.ts";
@@ -55,8 +54,9 @@ export function incidentReads(incidents: IncidentManager) {
 
 /** Serves one debrief. `file` is the id of its incident, with ".md" for Markdown. */
 function debriefReply(incidents: IncidentManager, file: string, { isGuest }: HttpRequest): HttpReply {
-  const view = incidents.viewOf(file.replace(/\.md$/, ""));
-  if (!("debrief" in view)) return failure(404, `There is no such debrief; the console keeps the last ${debriefsMax}.`);
+  const id = file.replace(/\.md$/, "");
+  const view = incidents.viewOf(id);
+  if (!("debrief" in view)) return failure(404, incidents.explainMissing(id));
   if (!file.endsWith(".md")) return { status: 200, body: view };
   return markdownReply(isGuest === true ? withoutKeys(view) : view);
 }

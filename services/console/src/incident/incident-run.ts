@@ -25,7 +25,9 @@ import { viewOf } from "../drill-view.ts";
 import { countingAttempts } from "./count-attempts.ts";
 import { noteDirectActions } from "./direct-actions.ts";
 import { recordVerdict } from "./drill-result.ts";
+import { judgeActions } from "./effects/action-effects.ts";
 import { DrainWatch } from "./effects/drain-watch.ts";
+import { findRecovery } from "./effects/recovery.ts";
 import {
   changeNode,
   errorOf,
@@ -218,7 +220,8 @@ export class IncidentRun {
     const view = viewOf(run, clock.wallNow());
     this.end(`The load could not run. ${view.findings[0]?.sentence ?? view.sentence}`);
     recordVerdict(this.record, verdict, view.findings);
-    drills.archive.add(view, () => reportHtml(verdict));
+    const { kind: recovery } = findRecovery(this.record, judgeActions(this.record));
+    drills.archive.add({ ...view, recovery }, () => reportHtml(verdict));
   }
 
   async #runSteps(): Promise<void> {

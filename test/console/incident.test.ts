@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { startCluster } from "@azimuth/cli/start-cluster.ts";
 import type { ClusterNow } from "@azimuth/console/cluster-watch.ts";
+import type { RunningView } from "@azimuth/console/incident/incident-view.ts";
 import type { SignalsView } from "@azimuth/console/signals/signal-watch.ts";
 import type { RequestLog } from "@azimuth/tracing/trace-types.ts";
 import { assertAccessible } from "../../services/console/test/accessibility.ts";
@@ -35,6 +36,12 @@ test("a mystery incident", needsBrowser, async (context) => {
     await page.goto(`${cluster.console}/#incident`);
     await page.waitForSelector("#summary.good");
     await assertAccessible(page, "the start of an incident");
+    // These seeds give faults of a router, from which only a load balancer could shift the clients away.
+    for (const seed of ["5000000002", "5000000004"]) {
+      await page.fill("#incident-seed", seed);
+      await page.click("#incident-begin");
+      await page.waitForSelector(`#incident-start :text("${seed} can be mitigated only with a load balancer")`);
+    }
     const buffer = Buffer.from(fileWith("{ fault: kill, target: random node, for: 10min }"));
     await page.setInputFiles("#incident-file", { name: "own.yaml", mimeType: "text/yaml", buffer });
     await page.fill("#incident-seed", "5");
@@ -113,6 +120,9 @@ test("a mystery incident", needsBrowser, async (context) => {
     await page.waitForSelector("#incident-banner");
     assert.equal(await page.innerText("#incident-debrief h2"), "Debrief: secret-name, seed 5");
     assert.equal(await page.isVisible("#incident-list"), false);
+    const { began: second } = await api<{ began: number }>("incident");
+    await page.goto(`${cluster.console}/#incident/incident-${Math.round(second)}`);
+    await page.getByText("This incident is still running").waitFor();
     await api("incident/end", {});
     await page.waitForSelector("#incident-list li:nth-child(2)");
     await page.goto(`${cluster.console}/#incident/unknown`);
@@ -152,5 +162,28 @@ test("a mystery incident", needsBrowser, async (context) => {
     await api("incident/end", {});
     const { faults, status } = await api<ClusterNow>("now");
     assert.deepEqual([faults, status.tables.filter((name) => !name.startsWith("$"))], [[], []]);
+  });
+
+  await context.test("is listed as not mitigated if it ends while its clients fail", async () => {
+    await api("incident", {
+      document: fileWith(
+        "{ fault: responses, effect: InternalServerError, percent: 30, target: router-1, for: 10min }",
+      ),
+    });
+    await eventually(async () => assert.match((await api<RunningView>("incident")).clients, /, [1-9]\d* of the/));
+    await api("incident/end", {});
+    await using browser = await openBrowser();
+    const page = await browser.newPage();
+    page.setDefaultTimeout(hangMs);
+    for (const [name, outcome] of [
+      ["drills", ".report summary strong"],
+      ["incident", "#incident-list strong"],
+    ] as const) {
+      await page.goto(`${cluster.console}/#${name}`);
+      const newest = page.locator(outcome).first();
+      assert.deepEqual([await newest.innerText(), await newest.getAttribute("class")], ["Not mitigated", "bad"], name);
+    }
+    await page.click("#to-overview");
+    assert.equal(await page.innerText("#drill .verdict.bad h3"), "secret-name: not mitigated");
   });
 });

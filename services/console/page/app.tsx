@@ -16,7 +16,8 @@ import { RequestsPage } from "./requests/requests-page.tsx";
 import { useRoute, type PageName } from "./route.ts";
 import { SignalsPage } from "./signals/signals-page.tsx";
 import { TablesPage } from "./tables/tables-page.tsx";
-import { TourBanner, TourPage } from "./tour/tour-page.tsx";
+import { TourBanner } from "./tour/tour-banner.tsx";
+import { TourPage } from "./tour/tour-page.tsx";
 import { detachedError } from "./use-action.ts";
 
 const pages: Readonly<Record<PageName, ComponentType<PageProps>>> = {

@@ -2,6 +2,7 @@
 import type { ApiError } from "./client.ts";
 import type { Picture } from "./cluster/picture.ts";
 import type { PageName } from "./route.ts";
+import { useTourLinks } from "./tour/tour-banner.tsx";
 
 export const pageTitles: Readonly<Record<PageName, string>> = {
   tour: "Tour",
@@ -39,8 +40,15 @@ export function Header({ page, picture, error }: HeaderProps) {
     error === undefined
       ? (picture?.summary ?? { text: "Connecting to the cluster…", severity: "" })
       : { text: `The console does not respond. ${error.message}${stale}`, severity: "bad" };
+  const { isTourNew, ringLink } = useTourLinks(page);
   const link = (name: PageName) => (
-    <a key={name} id={`to-${name}`} href={`#${name}`} aria-current={name === page ? "page" : undefined}>
+    <a
+      key={name}
+      id={`to-${name}`}
+      class={name === "tour" && isTourNew ? "is-new" : undefined}
+      href={name === "locate" ? ringLink : `#${name}`}
+      aria-current={name === page ? "page" : undefined}
+    >
       {pageTitles[name]}
     </a>
   );

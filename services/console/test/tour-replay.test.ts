@@ -17,30 +17,7 @@ import {
 } from "../src/tour/replay.ts";
 import type { TourCluster } from "../src/tour/tour-cluster.ts";
 import { tourSteps } from "../src/tour/tour-steps.ts";
-
-const partition = {
-  partition: 1,
-  firstToken: "0",
-  lastToken: "f",
-  position: 0,
-  leader: "node-1",
-  term: 1,
-  items: 1,
-  bytes: 9,
-};
-const location: KeyLocation = {
-  table: "T",
-  keyAttribute: { name: "id", type: "S" },
-  moreKeys: [],
-  key: "k",
-  hash: "abcd",
-  partition,
-  holders: [1],
-  partitions: [partition],
-  ring: [],
-  join: null,
-  walk: [1, 2, 3].map((at) => ({ node: `node-${at}`, zone: `az-${at}`, role: "follower", lag: 0, reason: "" })),
-};
+import { location } from "./locations.ts";
 
 /** Returns the trace of a write that is committed at 7 ms. A follower without a time has not responded. */
 function traceOf(confirmedAt: Record<string, number | undefined>): Trace {
@@ -153,7 +130,7 @@ const eventOf = (facts: object) =>
 const elected = (node: string, term: number, at: number, cause = "transfer") =>
   eventOf({ kind: "election", node, term, at, cause, durationMs: 1 });
 const leaderOf = ({ replicas }: Moment) => replicas.find(({ role }) => role === "leader")?.node;
-const ledBy = (leader: string): KeyLocation => ({ ...location, partition: { ...partition, leader } });
+const ledBy = (leader: string): KeyLocation => ({ ...location, partition: { ...location.partition, leader } });
 
 test("a failover runs forwards, explains a handover before its write, and leaves out one after it", () => {
   const events = [elected("node-2", 4, 9), elected("node-1", 3, 4), elected("node-2", 2, 2, "timeout")];

@@ -22,7 +22,7 @@ import type { ServiceAccess } from "../service-access.ts";
 export interface TourDeps extends LocateDeps {
   readonly clock: Clock;
   readonly random: Random;
-  readonly sources: Sources;
+  readonly sources: Sources & { readonly balancer?: string | undefined };
   readonly access: Pick<ServiceAccess, "open">;
   readonly events: (after: number) => Promise<EventList>;
   /** The handlers of POST /api/claim/faults and POST /api/heal. */

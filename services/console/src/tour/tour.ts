@@ -23,6 +23,8 @@ export interface TourView {
   readonly question: string | null;
   /** Why the last step failed, or why the tour has ended. */
   readonly notice: string | null;
+  /** Whether the cluster runs on one machine or in one container. Compose and Kubernetes have another command line. */
+  readonly isLocal: boolean;
 }
 
 /** A tour is abandoned after this time without a page, or without a step. A hidden tab polls once a minute. */
@@ -69,6 +71,7 @@ export class Tour {
       state: this.#state,
       question: this.#question,
       notice: this.#notice,
+      isLocal: this.#deps.sources.balancer === undefined,
     };
     return { status: 200, body };
   }

@@ -6,7 +6,7 @@ import { isRegionName } from "@azimuth/regions/region-names.ts";
 import { isNetworkAction, isProcessAction, isTarget, missingTarget, type ActedReport } from "./agent-commands.ts";
 import { askAgents } from "./ask-agents.ts";
 import { canonicalPlace, networkSides, processesIn, type Side } from "./regions/fault-targets.ts";
-import { failure, type FetchJson, type HttpReply } from "./http.ts";
+import { failure, type FetchJson, type Reply } from "./http.ts";
 import { listAt } from "./json-fields.ts";
 import type { RegionalMembers } from "./regions/region-sources.ts";
 
@@ -20,9 +20,9 @@ export interface ActionReply {
 export interface ActionOptions extends RegionalMembers {
   readonly agents: readonly string[];
   readonly action: string;
-  readonly target: unknown;
+  readonly target: string | undefined;
   /** The other side of a cut or heal: a node, a router, a zone or a region. The default is all other processes. */
-  readonly from?: unknown;
+  readonly from?: string | undefined;
   /** The processes of the target that are affected. The default is all. */
   readonly only?: readonly string[] | undefined;
   /** Whether the restart of a router keeps its client ports open, where its agent can. */
@@ -32,12 +32,12 @@ export interface ActionOptions extends RegionalMembers {
 }
 
 /** Returns 200 if every agent succeeded, 404 for an unknown target, or 502 if an agent failed. */
-export async function actOnProcesses(fetchJson: FetchJson, options: ActionOptions): Promise<HttpReply> {
+export async function actOnProcesses(fetchJson: FetchJson, options: ActionOptions): Promise<Reply<ActionReply>> {
   const { action } = options;
   if (!isProcessAction(action) && !isNetworkAction(action)) return failure(404, `There is no action ${action}.`);
   if (!isTarget(options.target)) return missingTarget;
   const target = canonicalPlace(options, options.target);
-  const from = options.from === undefined ? undefined : canonicalPlace(options, String(options.from));
+  const from = options.from === undefined ? undefined : canonicalPlace(options, options.from);
   const sideOf = (place: string | undefined): Side => ({ place, processes: processesIn(options, place) });
   const hasSides = action === "cut" || (action === "heal" && from !== undefined);
   if (hasSides && sideOf(target).processes.length === 0) return unknown(target);
@@ -60,6 +60,6 @@ export async function actOnProcesses(fetchJson: FetchJson, options: ActionOption
   return { status: problems.length > 0 ? 502 : 200, body: reply };
 }
 
-function unknown(target: string): HttpReply {
+function unknown(target: string): Reply<never> {
   return failure(404, `No node and no zone is named ${target}.`);
 }

@@ -12,14 +12,21 @@ export interface HttpRequest {
   readonly isGuest?: boolean;
 }
 
-export interface HttpReply {
+export interface HttpReply<Body = unknown> {
   readonly status: number;
   /** The body. It is sent as JSON unless it is text or bytes, which need a content type. */
-  readonly body: unknown;
+  readonly body: Body;
   readonly contentType?: string;
   /** Headers that override the server's defaults. */
   readonly headers?: Readonly<Record<string, string>>;
 }
+
+export interface ErrorBody {
+  readonly error: string;
+}
+
+/** A response that has this body or an error message. */
+export type Reply<Body> = HttpReply<Body | ErrorBody>;
 
 export type HttpHandler = (request: HttpRequest) => Promise<HttpReply>;
 
@@ -65,8 +72,13 @@ export function acceptsGzip(headers: HttpRequest["headers"]): boolean {
   });
 }
 
-export function failure(status: number, error: string): HttpReply {
+export function failure(status: number, error: string): HttpReply<ErrorBody> {
   return { status, body: { error } };
+}
+
+/** Passes on the response of another process of the cluster, whose body is not validated. */
+export function relayed<Body>({ status, body }: HttpReply): Reply<Body> {
+  return { status, body: body as Body };
 }
 
 /**

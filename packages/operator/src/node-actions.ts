@@ -2,7 +2,7 @@
 // has. services/storage-node describes these routes.
 import type { NodeState } from "@azimuth/cluster/map/cluster-map.ts";
 import { firstHealthy } from "./first-healthy.ts";
-import { failure, type FetchJson, type HttpReply } from "./http.ts";
+import { failure, relayed, type FetchJson, type Reply } from "./http.ts";
 import type { Member } from "./members.ts";
 
 export interface NodeSources {
@@ -13,12 +13,10 @@ export interface NodeSources {
 }
 
 export interface NodeActionBody {
-  readonly name?: unknown;
-  readonly action?: unknown;
-  /** The former name of `action`, which the HTTP API still accepts. */
-  readonly wish?: unknown;
+  readonly name: string;
+  readonly action: string;
   /** Whether a drain or a removal takes unsafe steps. */
-  readonly force?: unknown;
+  readonly force?: boolean | undefined;
 }
 
 export interface NodeActionReply {
@@ -40,18 +38,15 @@ export interface NodeCopies {
   readonly moving: number;
 }
 
-const invalidBody = failure(400, 'The body must be like { "name": "node-2", "action": "drain" }.');
 const noResponse = failure(502, "No storage node responds.");
 
 /** Requests the action. Returns 200 with the node's name and state, or an error message. */
 export async function requestNodeAction(
   fetchJson: FetchJson,
   sources: NodeSources,
-  body: NodeActionBody,
-): Promise<HttpReply> {
-  const [name, action] = [body.name, nodeActionIn(body)];
-  if (typeof name !== "string" || typeof action !== "string") return invalidBody;
-  const query = new URLSearchParams({ name, wish: action, ...(body.force === true && { force: "true" }) });
+  { name, action, force }: NodeActionBody,
+): Promise<Reply<NodeActionReply>> {
+  const query = new URLSearchParams({ name, wish: action, ...(force === true && { force: "true" }) });
   const others = sources.nodes.filter((node) => node.name !== name);
   // Prefer another node, because one that is being removed may exit before it responds.
   const node =
@@ -59,33 +54,28 @@ export async function requestNodeAction(
   if (node === undefined) return noResponse;
   const { timeoutMs } = sources;
   const result = await fetchJson(`http://${node.http}/nodes?${query.toString()}`, { method: "POST", timeoutMs });
-  if (result.kind === "reply") return { status: result.status, body: result.body };
+  if (result.kind === "reply") return relayed(result);
   return failure(502, `${node.name} stopped responding (${result.reason}); it may have forwarded the request.`);
 }
 
-export function nodeActionIn({ wish, action = wish }: NodeActionBody): unknown {
-  return action;
-}
-
-/** Returns 200 with `{ nodes: [{ name, zone, state, copies, moving, holdsControl }] }`, from any node's cluster map. */
-export function listCopies(fetchJson: FetchJson, sources: NodeSources): Promise<HttpReply> {
+/** Returns the nodes of any node's cluster map. */
+export function listCopies(fetchJson: FetchJson, sources: NodeSources): Promise<Reply<{ readonly nodes: readonly NodeCopies[] }>> {
   return readFromAny(fetchJson, sources, "/nodes");
 }
 
 /** Returns 200 with `{ reasons }` for which a drain would wait now, or the error that the action would get. */
-export async function checkNodeAction(
+export function checkNodeAction(
   fetchJson: FetchJson,
   sources: NodeSources,
   { name, action }: NodeActionBody,
-): Promise<HttpReply> {
-  if (typeof name !== "string" || typeof action !== "string") return invalidBody;
+): Promise<Reply<{ readonly reasons: readonly string[] }>> {
   return readFromAny(fetchJson, sources, `/node-check?${new URLSearchParams({ name, action }).toString()}`);
 }
 
-async function readFromAny(fetchJson: FetchJson, sources: NodeSources, path: string): Promise<HttpReply> {
+async function readFromAny<Body>(fetchJson: FetchJson, sources: NodeSources, path: string): Promise<Reply<Body>> {
   const node = await firstHealthy(fetchJson, sources);
   if (node === undefined) return noResponse;
   const result = await fetchJson(`http://${node.http}${path}`, { timeoutMs: sources.timeoutMs });
-  if (result.kind === "reply") return { status: result.status, body: result.body };
+  if (result.kind === "reply") return relayed(result);
   return failure(502, `${node.name} stopped responding: ${result.reason}.`);
 }

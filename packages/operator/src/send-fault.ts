@@ -22,7 +22,7 @@ import { askAgents } from "./ask-agents.ts";
 import type { ClusterStatus } from "./cluster-status.ts";
 import type { Sources } from "./collect-status.ts";
 import { canonicalPlace, networkSides, processesIn, type Side } from "./regions/fault-targets.ts";
-import { failure, type FetchJson, type FetchOptions, type HttpReply } from "./http.ts";
+import { failure, type FetchJson, type FetchOptions, type HttpReply, type Reply } from "./http.ts";
 import { listAt } from "./json-fields.ts";
 import { regionNamesOf } from "./regions/region-sources.ts";
 
@@ -56,7 +56,7 @@ export async function sendFault(
   sources: FaultSources,
   value: unknown,
   lease?: Pick<AgentRequest, "leaseMs">,
-): Promise<HttpReply> {
+): Promise<Reply<FaultsReply>> {
   const parsed = parseFault(value);
   if (parsed.kind === "invalid") return failure(400, parsed.message);
   const spec = await resolveTargets(deps, sources, withCanonicalPlaces(sources, parsed.spec));
@@ -80,18 +80,17 @@ export async function sendFault(
   return { status: all.length > 0 ? 502 : 200, body: reply };
 }
 
-export async function listFaults(deps: Pick<FaultDeps, "fetchJson">, sources: FaultSources): Promise<HttpReply> {
+export async function listFaults(deps: Pick<FaultDeps, "fetchJson">, sources: FaultSources): Promise<HttpReply<FaultsReply>> {
   const { replies, problems } = await askAgents(deps.fetchJson, sources, { method: "GET", path: "/faults" });
-  return { status: 200, body: { faults: mergeListed(replies), problems } satisfies FaultsReply };
+  return { status: 200, body: { faults: mergeListed(replies), problems } };
 }
 
 /** Ends every fault, or the one of this id. */
 export async function endFaults(
   deps: Pick<FaultDeps, "fetchJson">,
   sources: FaultSources,
-  id?: unknown,
-): Promise<HttpReply> {
-  if (id !== undefined && typeof id !== "string") return failure(400, '"id" is the id of a fault that is listed.');
+  id?: string,
+): Promise<Reply<HealedReply>> {
   const body = id === undefined ? {} : { id };
   const { replies, ...first } = await askAgents(deps.fetchJson, sources, { method: "POST", path: "/heal", body });
   const processes = replies.flatMap((reply) => listAt(reply, "processes") as readonly ActedReport[]);

@@ -108,5 +108,4 @@ test("what several agents list is one fault, and an agent that does not respond 
   assert.equal(reply.status, 502);
   assert.deepEqual((reply.body as FaultsReply).faults, [{ ...fault, processes: ["node-1"] }]);
   assert.deepEqual((reply.body as FaultsReply).problems, ["The agent at two:1 does not respond: ECONNREFUSED."]);
-  assert.equal((await endFaults({ fetchJson }, sources, 7)).status, 400);
 });

@@ -1,7 +1,7 @@
 // Collects everything that is known about one request: its record and spans from its router, spans and events from the
 // nodes, and the faults of that time from the host agents (each machine's supervisor). The console and `azimuth
 // explain` both use it.
-import { failure, type FetchJson, type HttpReply } from "@azimuth/operator/http.ts";
+import { failure, type FetchJson, type Reply } from "@azimuth/operator/http.ts";
 import { stringAt } from "@azimuth/operator/json-fields.ts";
 import type { Member } from "@azimuth/operator/members.ts";
 import { membersIn } from "@azimuth/operator/regions/region-sources.ts";
@@ -11,7 +11,7 @@ import type { NodeTrace, NodeTraceQuery, RouterTrace, TracedWrite, WritesQuery }
 import { explainRequest } from "./explain/explain-request.ts";
 import { collectFaultPeriods } from "./fault-periods.ts";
 import { requestIdLengthMin } from "./limits.ts";
-import type { RecordedSpan, StaleRead } from "./trace-types.ts";
+import type { RecordedSpan, StaleRead, Trace } from "./trace-types.ts";
 
 /** How far beyond the request events are collected, because the clocks of two machines differ. */
 const eventMarginMs = 2000;
@@ -19,7 +19,7 @@ const eventMarginMs = 2000;
 const checkedReadsMax = 25;
 
 /** Returns 200 with a Trace, 400 for an invalid body, or 404 if no router knows the request. */
-export async function collectTrace(fetchJson: FetchJson, sources: FaultSources, body: unknown): Promise<HttpReply> {
+export async function collectTrace(fetchJson: FetchJson, sources: FaultSources, body: unknown): Promise<Reply<Trace>> {
   const requestId = stringAt(body, "requestId")?.toUpperCase() ?? "";
   if (!/^[0-9A-Z]{1,64}$/.test(requestId) || requestId.length < requestIdLengthMin) {
     return failure(
@@ -28,10 +28,10 @@ export async function collectTrace(fetchJson: FetchJson, sources: FaultSources, 
         `${requestIdLengthMin} characters.`,
     );
   }
-  const ask: Ask = async <Reply>({ http }: Member, path: string, query: object) => {
+  const ask: Ask = async <Body>({ http }: Member, path: string, query: object) => {
     const options = { method: "POST", body: query, timeoutMs: sources.timeoutMs } as const;
     const reply = await fetchJson(`http://${http}${path}`, options);
-    if (reply.kind === "reply" && reply.status === 200) return reply.body as Reply;
+    if (reply.kind === "reply" && reply.status === 200) return reply.body as Body;
     return reply.kind === "reply" && reply.status === 404 ? null : undefined;
   };
   const replies = await Promise.all(sources.routers.map((router) => ask<RouterTrace>(router, "/trace", { requestId })));
@@ -65,7 +65,7 @@ export async function collectTrace(fetchJson: FetchJson, sources: FaultSources, 
 }
 
 /** Calls an admin route. The result is null for a 404, and undefined if the process did not respond properly. */
-type Ask = <Reply>(member: Member, path: string, query: object) => Promise<Reply | null | undefined>;
+type Ask = <Body>(member: Member, path: string, query: object) => Promise<Body | null | undefined>;
 
 /** Asks the nodes for a write that an eventually consistent read should have seen, had it been strongly consistent. */
 async function findStaleRead(

@@ -1,5 +1,5 @@
 // Searches the routers' request logs: validates a query, asks every router, and merges their results.
-import { failure, type FetchJson, type HttpReply } from "@azimuth/operator/http.ts";
+import { failure, type FetchJson, type Reply } from "@azimuth/operator/http.ts";
 import { stringAt } from "@azimuth/operator/json-fields.ts";
 import type { RecordSources } from "@azimuth/operator/collect-requests.ts";
 import { filterValuesMax, listedDefault, listedMax } from "./limits.ts";
@@ -23,7 +23,7 @@ export async function collectRequestLog(
   fetchJson: FetchJson,
   { routers, timeoutMs }: RecordSources,
   body: unknown,
-): Promise<HttpReply> {
+): Promise<Reply<RequestLog>> {
   const query = parseRequestLogQuery(body);
   if (typeof query === "string") return failure(400, query);
   const problems: string[] = [];

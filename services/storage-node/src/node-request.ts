@@ -10,8 +10,9 @@ import {
   type ControlOutcome,
   type NodeAction,
 } from "@azimuth/cluster/control/commands.ts";
-import { controlGroup, type NodeState } from "@azimuth/cluster/map/cluster-map.ts";
+import { controlGroup } from "@azimuth/cluster/map/cluster-map.ts";
 import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
+import type { NodeActionReply, NodeCopies } from "@azimuth/operator/node-actions.ts";
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 
 export interface NodeRequest {
@@ -21,29 +22,15 @@ export interface NodeRequest {
   readonly force?: boolean;
 }
 
-/** The HTTP response. `already` means that the node was in the requested state before. */
+/** The HTTP response. */
 export type NodeResponse = { readonly status: number } & {
-  readonly json:
-    | { readonly name: string; readonly state: NodeState; readonly already: boolean }
-    | { readonly error: string };
+  readonly json: NodeActionReply | { readonly error: string };
 };
 
 /** The response to GET /node-check?name=node-2&action=drain. Without reasons, the action would not have to wait now. */
 export interface NodeCheckResponse {
   readonly status: number;
   readonly json: { readonly reasons: readonly string[] } | { readonly error: string };
-}
-
-/** A node with the number of its replicas, here called copies. */
-export interface NodeCopies {
-  readonly name: string;
-  readonly zone: string;
-  readonly state: NodeState;
-  /** The replicas that it holds or is assigned, including the control plane's. */
-  readonly copies: number;
-  readonly holdsControl: boolean;
-  /** How many of these replicas are being added or removed. */
-  readonly moving: number;
 }
 
 const deadlineMs = 5000;

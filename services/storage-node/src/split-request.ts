@@ -6,6 +6,7 @@ import type { ControlClient } from "@azimuth/cluster/control/control-client.ts";
 import type { ControlOutcome } from "@azimuth/cluster/control/commands.ts";
 import { controlGroup } from "@azimuth/cluster/map/cluster-map.ts";
 import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
+import type { SplitReply } from "@azimuth/operator/split-partition.ts";
 import { tokenBeginningWith } from "@azimuth/placement/token.ts";
 
 export interface SplitRequest {
@@ -14,11 +15,9 @@ export interface SplitRequest {
   readonly at: string | undefined;
 }
 
-/** The HTTP response. `already` means that a split was in progress before, perhaps at another token. */
+/** The HTTP response. */
 export type SplitResponse = { readonly status: number } & {
-  readonly json:
-    | { readonly partition: number; readonly child: number; readonly at: string; readonly already: boolean }
-    | { readonly error: string };
+  readonly json: SplitReply | { readonly error: string };
 };
 
 const deadlineMs = 5000;

@@ -52,12 +52,12 @@ import {
   copiesOfNodes,
   type NodeCheckResponse,
   type NodeResponse,
-  type NodeCopies,
   type NodeRequest,
 } from "./node-request.ts";
 import { PeerVersions } from "./readiness/peer-versions.ts";
 import { requestSplit, type SplitResponse, type SplitRequest } from "./split-request.ts";
 import { corruptValue, type CorruptFault, type CorruptResult } from "./scrub/corrupt-value.ts";
+import type { NodeCopies } from "@azimuth/operator/node-actions.ts";
 import { spaceTopic } from "./disk-guard.ts";
 import { obtainNodeNumber } from "./founding.ts";
 import { heatOf, type NodeHeat } from "./heat.ts";

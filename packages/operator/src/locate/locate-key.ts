@@ -7,7 +7,7 @@ import { angleOf, layOutRing } from "@azimuth/placement/ring.ts";
 import { firstToken, previousToken, tokenInRange } from "@azimuth/placement/token.ts";
 import type { ClusterStatus } from "../cluster-status.ts";
 import type { Sources } from "../collect-status.ts";
-import { failure, type FetchJson, type HttpReply } from "../http.ts";
+import { failure, type FetchJson, type Reply } from "../http.ts";
 import { explainWalk } from "./explain-walk.ts";
 import type { KeyLocation, LocatedPartition, MapPartition, TableMap } from "./key-location.ts";
 import { predictJoin } from "./predict-join.ts";
@@ -31,20 +31,16 @@ export interface LocateRequest {
 
 const tableNameLengthMax = 255;
 
-/** Returns 200 with a KeyLocation, or an error message. `body` is a LocateRequest. */
-export async function locateKey(deps: LocateDeps, sources: Sources, body: unknown): Promise<HttpReply> {
-  const { table, key, sortKey, join } = (body ?? {}) as LocateRequest;
-  const optional = [key, join, ...[sortKey].flat()];
-  if (typeof table !== "string" || optional.some((value) => value !== undefined && typeof value !== "string")) {
-    return failure(400, 'The body must be like { "table": "Music", "key": "Nina Simone" }, with strings as values.');
-  }
+/** Returns 200 with a KeyLocation, or an error message. */
+export async function locateKey(deps: LocateDeps, sources: Sources, request: LocateRequest): Promise<Reply<KeyLocation>> {
+  const { table } = request;
   if (table.split(/\/(.*)/s).some((name) => name.length > tableNameLengthMax)) {
     return failure(400, `A table's name has at most ${tableNameLengthMax} characters.`);
   }
   const status = await deps.status();
   const map = await readMap(deps.fetchJson, sources, status, table);
   if (map === undefined) return failure(502, "No storage node responds with the cluster map.");
-  return locateInMap(map, status, { table, key, sortKey, join });
+  return locateInMap(map, status, request);
 }
 
 /** Asks the node with the newest map first, because one that is cut off may not know of a split. */
@@ -63,7 +59,7 @@ export function locateInMap(
   map: TableMap,
   status: Pick<ClusterStatus, "nodes" | "partitions">,
   { table, key, sortKey, join: zone }: LocateRequest,
-): HttpReply {
+): Reply<KeyLocation> {
   if (map.table === null) return failure(404, `There is no ${table.includes("/") ? "index" : "table"} ${table}.`);
   const { tableId, keyAttribute, layout: keys = { partition: [keyAttribute], sort: [], isIndex: false } } = map.table;
   const zones = [...new Set(map.nodes.map((node) => node.zone))].toSorted();

@@ -1,7 +1,6 @@
 // Asks the leader of a partition to hand over to another node, as a drill does before it takes that node's zone away.
 // The request only starts the transfer, and the status shows whether it has succeeded.
-import { failure, type FetchJson, type HttpReply } from "../http.ts";
-import { numberAt, stringAt } from "../json-fields.ts";
+import { failure, relayed, type FetchJson, type Reply } from "../http.ts";
 import type { Member } from "../members.ts";
 
 export interface LeaderMove {
@@ -12,19 +11,15 @@ export interface LeaderMove {
   readonly to: number;
 }
 
-/** `body` is a `LeaderMove`. */
 export async function moveLeader(
   fetchJson: FetchJson,
   { nodes, timeoutMs }: { readonly nodes: readonly Member[]; readonly timeoutMs: number },
-  body: unknown,
-): Promise<HttpReply> {
-  const [partition, to] = [numberAt(body, "partition"), numberAt(body, "to")];
-  const leader = nodes.find(({ name }) => name === stringAt(body, "from"));
-  if (partition === null || to === null || leader === undefined) {
-    return failure(400, 'The body must be like { "partition": 3, "from": "node-1", "to": 2 }.');
-  }
+  { partition, from, to }: LeaderMove,
+): Promise<Reply<Readonly<Record<string, never>>>> {
+  const leader = nodes.find(({ name }) => name === from);
+  if (leader === undefined) return failure(400, `There is no node ${from}.`);
   const url = `http://${leader.http}/move-leader?partition=${partition}&to=${to}`;
   const result = await fetchJson(url, { method: "POST", timeoutMs });
-  if (result.kind === "reply") return { status: result.status, body: result.body };
+  if (result.kind === "reply") return relayed(result);
   return failure(502, `${leader.name} does not respond: ${result.reason}.`);
 }

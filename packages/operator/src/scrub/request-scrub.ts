@@ -1,9 +1,9 @@
 // Passes a scrub request to every storage node. Each node starts or continues the scrubs of the groups that it leads,
 // and responds at once, so the caller polls.
-import { failure, type FetchJson, type HttpReply } from "../http.ts";
+import { failure, type FetchJson, type Reply } from "../http.ts";
 import { listAt } from "../json-fields.ts";
 import { allNodesOf, membersIn, type RegionalMembers } from "../regions/region-sources.ts";
-import type { ScrubRequest } from "./scrub-report.ts";
+import type { ScrubRequest, ScrubResult } from "./scrub-report.ts";
 
 /** The most groups in one request. */
 export const scrubGroupsMax = 1000;
@@ -17,7 +17,7 @@ export async function requestScrub(
   fetchJson: FetchJson,
   sources: RegionalMembers & { readonly timeoutMs: number },
   body: unknown,
-): Promise<HttpReply> {
+): Promise<Reply<{ readonly results: readonly ScrubResult[] }>> {
   const request = scrubRequestIn(body);
   if (request === undefined) return failure(400, unreadableScrub);
   const { trust, region } = request;
@@ -30,7 +30,7 @@ export async function requestScrub(
     ),
   );
   const results = responses.flatMap((response) => (response.kind === "reply" ? listAt(response.body, "results") : []));
-  return { status: 200, body: { results } };
+  return { status: 200, body: { results: results as readonly ScrubResult[] } };
 }
 
 /** Returns undefined if the body is invalid. */

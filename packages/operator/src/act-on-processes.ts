@@ -20,7 +20,7 @@ export interface ActionReply {
 export interface ActionOptions extends RegionalMembers {
   readonly agents: readonly string[];
   readonly action: string;
-  readonly target: string | undefined;
+  readonly target: unknown;
   /** The other side of a cut or heal: a node, a router, a zone or a region. The default is all other processes. */
   readonly from?: string | undefined;
   /** The processes of the target that are affected. The default is all. */

@@ -72,6 +72,10 @@ export function acceptsGzip(headers: HttpRequest["headers"]): boolean {
   });
 }
 
+export function ok<Body>(body: Body): HttpReply<Body> {
+  return { status: 200, body };
+}
+
 export function failure(status: number, error: string): HttpReply<ErrorBody> {
   return { status, body: { error } };
 }

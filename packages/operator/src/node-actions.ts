@@ -59,7 +59,10 @@ export async function requestNodeAction(
 }
 
 /** Returns the nodes of any node's cluster map. */
-export function listCopies(fetchJson: FetchJson, sources: NodeSources): Promise<Reply<{ readonly nodes: readonly NodeCopies[] }>> {
+export function listCopies(
+  fetchJson: FetchJson,
+  sources: NodeSources,
+): Promise<Reply<{ readonly nodes: readonly NodeCopies[] }>> {
   return readFromAny(fetchJson, sources, "/nodes");
 }
 

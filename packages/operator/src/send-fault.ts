@@ -80,7 +80,10 @@ export async function sendFault(
   return { status: all.length > 0 ? 502 : 200, body: reply };
 }
 
-export async function listFaults(deps: Pick<FaultDeps, "fetchJson">, sources: FaultSources): Promise<HttpReply<FaultsReply>> {
+export async function listFaults(
+  deps: Pick<FaultDeps, "fetchJson">,
+  sources: FaultSources,
+): Promise<HttpReply<FaultsReply>> {
   const { replies, problems } = await askAgents(deps.fetchJson, sources, { method: "GET", path: "/faults" });
   return { status: 200, body: { faults: mergeListed(replies), problems } };
 }

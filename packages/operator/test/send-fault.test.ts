@@ -5,7 +5,7 @@ import { countIdHeader } from "../src/agent-commands.ts";
 import type { ClusterStatus } from "../src/cluster-status.ts";
 import type { FetchJson, FetchResult } from "../src/http.ts";
 import { parseMembers } from "../src/members.ts";
-import { endFaults, sendFault, type FaultsReply } from "../src/send-fault.ts";
+import { sendFault, type FaultsReply } from "../src/send-fault.ts";
 
 const sources = {
   agents: ["one:1", "two:1"],
@@ -99,7 +99,7 @@ test("a fault that would affect no process is rejected with one sentence, and no
 
 test("what several agents list is one fault, and an agent that does not respond is named", async () => {
   const fault = { id: "kill az-1", fault: { kind: "kill", target: "az-1" }, since: 5, until: null };
-  const { fetchJson, send } = setUp((url) =>
+  const { send } = setUp((url) =>
     url.startsWith("http://one")
       ? { kind: "reply", status: 200, body: { faults: [{ ...fault, processes: ["node-1"] }], processes: [] } }
       : { kind: "unreachable", reason: "ECONNREFUSED" },

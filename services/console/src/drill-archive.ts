@@ -2,8 +2,9 @@
 // and those that `azimuth drill run` reports while it runs. A report arrives in parts, because the console's requests
 // are small. A later report replaces it, as after each scenario of `azimuth drill all`.
 import type { Clock } from "@azimuth/foundation/clock.ts";
-import { failure, type HttpReply } from "@azimuth/operator/http.ts";
+import { failure, type Reply } from "@azimuth/operator/http.ts";
 import { numberAt, stringAt } from "@azimuth/operator/json-fields.ts";
+import type { Empty } from "./api/route.ts";
 import { parseView, type DrillView } from "./drill-view.ts";
 import { Archive, type ArchiveFormat } from "./history/archive.ts";
 import type { HistoryStore } from "./history/history-store.ts";
@@ -88,7 +89,7 @@ export class DrillArchive {
   }
 
   /** Serves POST /api/drills/progress, whose body is a DrillView. */
-  takeProgress(body: unknown): HttpReply {
+  takeProgress(body: unknown): Reply<Empty> {
     const view = parseView(body);
     if (view === undefined) return failure(400, 'A drill needs an "id" that begins with cli-, a "name" and "began".');
     this.put(view);
@@ -99,7 +100,7 @@ export class DrillArchive {
    * Serves POST /api/drills/upload: `{ id, offset, text, length, file? }`, where `length` is that of the whole report.
    * With the file "verdict", the text is JSON.
    */
-  takeReportPart(body: unknown): HttpReply {
+  takeReportPart(body: unknown): Reply<Empty> {
     const entry = this.#archive.get(stringAt(body, "id") ?? "");
     if (entry === undefined || (entry.view.source === "console" && entry.view.outcome !== null)) {
       return failure(404, "No drill of the command line has this id.");

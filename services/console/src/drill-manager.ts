@@ -10,19 +10,17 @@ import type { DrillDeps } from "@azimuth/drills/run/drill-deps.ts";
 import { stepTitles } from "@azimuth/drills/run/timed/drill-stages.ts";
 import type { RunningDrill } from "@azimuth/drills/run/timed/run-drill.ts";
 import { builtInDrillAliases } from "@azimuth/drills/spec/legacy-names.ts";
-import { seedMax } from "@azimuth/faults/catalog.ts";
-import { isSeed } from "@azimuth/faults/parse-fault.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
-import { failure, type FetchJson, type HttpReply } from "@azimuth/operator/http.ts";
+import { failure, type FetchJson, type Reply } from "@azimuth/operator/http.ts";
 import { claimCluster } from "./control/claim-cluster.ts";
 import { readDrillDocument, refusalWithoutService } from "./control/drill-document.ts";
-import { verdictResponse } from "./control/verdict-response.ts";
+import { verdictResponse, type VerdictResponse } from "./control/verdict-response.ts";
 import { DrillArchive } from "./drill-archive.ts";
 import { DrillOrders, type Runner } from "./drill-orders.ts";
 import { plannedMs, viewOf, type DrillRun, type DrillView } from "./drill-view.ts";
 import type { HistoryStore } from "./history/history-store.ts";
-import { allName, readOrder } from "./read-order.ts";
+import { allName, readOrder, type DrillRequest } from "./read-order.ts";
 import type { ServiceAccess } from "./service-access.ts";
 
 export interface DrillManagerDeps {
@@ -83,7 +81,7 @@ export class DrillManager {
   /** The console's own drill, while it runs. */
   #run: Run | undefined;
   #runCount = 0;
-  #verdict: (() => Promise<unknown>) | undefined;
+  #verdict: (() => Promise<VerdictResponse>) | undefined;
   #isStarting = false;
 
   constructor(deps: DrillManagerDeps, { cluster, access, hasService }: DrillTargets) {
@@ -101,7 +99,7 @@ export class DrillManager {
     return this.#ownView() ?? this.orders.view ?? drills.find(({ outcome }) => outcome === null) ?? drills[0] ?? null;
   }
 
-  async list(): Promise<HttpReply> {
+  async list() {
     const drills = (await this.#builtIn()).map(({ name, drill }) => ({
       name,
       description: drill.description,
@@ -113,19 +111,12 @@ export class DrillManager {
     return { status: 200, body: { drills, loads: loadNames } };
   }
 
-  /**
-   * Starts a built-in drill (`{ name }`), a drill file (`{ document }`) or a manual drill (`{ load, perSecond? }`).
-   * Without a load, it watches the user's application. For a service in the zones, the name may also be "all", with
-   * `only`, and `value` chooses its setting.
-   */
-  async start(body: unknown): Promise<HttpReply> {
-    const fields = (body ?? {}) as Readonly<Record<string, unknown>>;
+  async start(fields: DrillRequest): Promise<Reply<DrillView | null>> {
     const { name, document, load, seed, perSecond = perSecondDefault } = fields;
     if (document !== undefined && (name ?? load) !== undefined) {
       return failure(400, 'A drill with "document" has neither "name" nor "load" beside it.');
     }
     if (this.#isRunning()) return failure(409, "A drill is already running: stop it first.");
-    if (seed !== undefined && !isSeed(seed)) return failure(400, `"seed" must be an integer from 0 to ${seedMax}.`);
     this.#isStarting = true;
     try {
       const isByHand = name === undefined && document === undefined;
@@ -150,7 +141,7 @@ export class DrillManager {
       if (typeof claim === "string") return failure(409, claim);
       const deps = withClaim(depsOfCluster({ ...this.#deps, runCommand: undefined }, this.#cluster, service), claim);
       const { promise: untilChecked, resolve: checkNow } = Promise.withResolvers<void>();
-      const seeded = isSeed(seed) ? { ...drill, seed } : drill;
+      const seeded = seed === undefined ? drill : { ...drill, seed };
       const progress = startDrill(deps, seeded, isByHand ? { meanwhile: () => untilChecked } : {});
       const run = { id: this.#nextId(), source: "console", drill, isByHand, progress, verdict: undefined } as const;
       // A manual drill that was forgotten would keep its faults, its load and its claim for ever.
@@ -171,7 +162,7 @@ export class DrillManager {
   }
 
   /** Ends a manual drill: heals all faults, and produces the verdict once the cluster has recovered. */
-  check(): HttpReply {
+  check(): Reply<DrillView | null> {
     if (this.orders.view?.isByHand === true) {
       void this.orders.end("check");
       return { status: 200, body: this.view };
@@ -183,22 +174,22 @@ export class DrillManager {
   }
 
   /** Stops the console's own drill, and responds when all faults are healed. */
-  async stop(): Promise<HttpReply> {
+  async stop(): Promise<Reply<DrillView | null>> {
     const ordered = this.orders.end("stop");
     if (ordered !== undefined) return { status: 200, body: await ordered };
     if (this.#run === undefined) return nothingRuns;
     const { id, progress, archived } = this.#run;
     await Promise.all([progress.stop(), archived]);
-    return { status: 200, body: this.archive.drills.find((drill) => drill.id === id) };
+    return { status: 200, body: this.archive.drills.find((drill) => drill.id === id) ?? null };
   }
 
   /** Resolves with the verdict response of the console's running drill, or of its last one; undefined if none ran. */
-  verdict(): Promise<unknown> | undefined {
+  verdict(): Promise<VerdictResponse> | undefined {
     return this.#verdict?.();
   }
 
   /** Returns the report of a drill; by default that of `view`. */
-  report(id?: string): HttpReply {
+  report(id?: string): Reply<string> {
     const body = this.archive.reportOf(id ?? this.view?.id ?? "");
     if (body === undefined) {
       return failure(404, id === undefined ? "There is no verdict yet." : "The console does not have this report.");
@@ -220,10 +211,10 @@ export class DrillManager {
 
   /** `drill` is undefined for `all`. */
   async #order(
-    fields: Readonly<Record<string, unknown>>,
+    fields: DrillRequest,
     drill: Drill | undefined,
     runner: Runner | undefined,
-  ): Promise<HttpReply> {
+  ): Promise<Reply<DrillView | null>> {
     if (this.archive.drills.some(({ outcome }) => outcome === null)) {
       return failure(409, "A drill in a terminal is using the service: wait for it, or stop it there.");
     }
@@ -236,12 +227,13 @@ export class DrillManager {
     const claim = await this.#claim(drill?.name ?? allName);
     if (typeof claim === "string") return failure(409, claim);
     await claim.release();
-    const order = { ...read, id: this.#nextId(), seed: isSeed(fields["seed"]) ? fields["seed"] : undefined };
+    const order = { ...read, id: this.#nextId(), seed: fields.seed };
     const ended = this.orders.place(order, drill ?? { name: allName, description: "Every scenario runs in turn." });
     this.#verdict = async () => {
-      const { outcome, sentence } = await ended;
+      const { outcome: last, sentence } = await ended;
+      const outcome = last ?? "none";
       const json = this.archive.verdictOf(order.id);
-      if (json !== undefined) return JSON.parse(json) as unknown;
+      if (json !== undefined) return JSON.parse(json) as VerdictResponse;
       return { result: outcome === "none" ? "inconclusive" : outcome, text: `${sentence}\n`, verdict: { outcome } };
     };
     return { status: 200, body: this.view };

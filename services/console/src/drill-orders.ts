@@ -2,8 +2,9 @@
 // the archive. A drill shows its outcome only when its command has ended, so its report is there by then, and the next
 // drill can start.
 import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
-import { failure, type HttpReply } from "@azimuth/operator/http.ts";
+import { failure, type Reply } from "@azimuth/operator/http.ts";
 import { listAt, stringAt, textsAt } from "@azimuth/operator/json-fields.ts";
+import type { Empty } from "./api/route.ts";
 import type { DrillArchive } from "./drill-archive.ts";
 import { parseView, type DrillView } from "./drill-view.ts";
 import type { DrillOrder, RunnerPoll, RunnerReply, ServiceSetting } from "./runner-protocol.ts";
@@ -77,7 +78,7 @@ export class DrillOrders {
   }
 
   /** Serves POST /api/drills/runner. */
-  takePoll(body: unknown): HttpReply {
+  takePoll(body: unknown): Reply<RunnerReply> {
     const service = stringAt(body, "service")?.slice(0, textLengthMax);
     if (!service) return failure(400, 'A runner needs "service".');
     const { setting, ended } = body as Readonly<Record<string, unknown>>;
@@ -93,11 +94,11 @@ export class DrillOrders {
     else this.#keepOpen(open);
     // A command that is still starting would exit at the signal, without a verdict.
     const action = open.action === "check" && open.view.phase === "preparing" ? undefined : open.action;
-    return { status: 200, body: (this.#open === undefined ? {} : { order: open.order, action }) satisfies RunnerReply };
+    return { status: 200, body: this.#open === undefined ? {} : { order: open.order, action } };
   }
 
   /** Serves POST /api/drills/progress for the ordered drill. Returns undefined for any other. */
-  takeProgress(body: unknown): HttpReply | undefined {
+  takeProgress(body: unknown): Reply<Empty> | undefined {
     const open = this.#open;
     if (open === undefined || stringAt(body, "id") !== open.order.id) return undefined;
     const sent = parseView(body, "console");

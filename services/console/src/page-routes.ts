@@ -1,7 +1,8 @@
 // Serves the two applications for a browser: the console's page under /, and the lab (tools/lab) under /lab/. The
 // files of each are loaded and compressed on first use and then cached, so they cost nothing until a browser asks.
 import { gzipSync } from "node:zlib";
-import { acceptsGzip, failure, type HttpReply, type HttpRequest } from "@azimuth/operator/http.ts";
+import { acceptsGzip, failure, type HttpRequest, type Reply } from "@azimuth/operator/http.ts";
+import type { Handlers } from "./api/routes.ts";
 
 /** Returns the contents of an application's files by name. */
 export type BuiltFiles = () => Promise<Readonly<Record<string, string>>>;
@@ -13,7 +14,7 @@ export interface PageDeps {
   readonly labFiles?: BuiltFiles;
 }
 
-type ServeFile = (request: HttpRequest, name: string) => Promise<HttpReply>;
+type ServeFile = (name: string, request: HttpRequest) => Promise<Reply<string | Uint8Array>>;
 
 const contentTypes: Readonly<Record<string, string>> = {
   html: "text/html; charset=utf-8",
@@ -31,11 +32,11 @@ export function pageRoutes({ pageFiles, labFiles }: PageDeps) {
   // The same files on a web host have no console to link to.
   const lab = serveFiles("The lab", labFiles, () => ' data-console="../"', { "content-security-policy": labPolicy });
   return {
-    "GET /": (request: HttpRequest) => page(request, ""),
+    "GET /": (_, request) => page("", request),
     "GET /*": page,
-    "GET /lab": (): HttpReply => ({ status: 302, body: "", headers: { location: "lab/" } }),
+    "GET /lab": () => ({ status: 302, body: "", headers: { location: "lab/" } }),
     "GET /lab/*": lab,
-  };
+  } satisfies Partial<Handlers>;
 }
 
 /** `bodyAttributes` returns what to add to the `<body>` of index.html. */
@@ -50,7 +51,7 @@ function serveFiles(
       Object.entries((await builtFiles?.()) ?? {}).map(([name, text]) => [name, { text, packed: gzipSync(text) }]),
     );
   let loading: Promise<Awaited<ReturnType<typeof load>> | Error> | undefined;
-  return async (request, given) => {
+  return async (given, request) => {
     const name = given || "index.html";
     const contentType = /^[\w-]+\.(html|css|js|svg)$/.test(name) ? contentTypes[name.split(".")[1]!] : undefined;
     if (contentType === undefined) return failure(404, "There is no such page.");

@@ -7,9 +7,21 @@ import type { OrderedDrill } from "./runner-protocol.ts";
 
 export const allName = "all";
 
+/** The body of POST /api/drills. */
+export interface DrillRequest {
+  readonly name?: string;
+  readonly document?: unknown;
+  readonly load?: unknown;
+  readonly perSecond?: unknown;
+  readonly seed?: number;
+  readonly value?: string;
+  readonly only?: string;
+  readonly recheck?: unknown;
+}
+
 /** `drill` is the drill that the body names; undefined for `all`. Returns a sentence if it cannot be ordered. */
 export function readOrder(
-  body: Readonly<Record<string, unknown>>,
+  body: DrillRequest,
   drill: Drill | undefined,
   { service, setting }: Runner,
 ): (OrderedDrill & { readonly value: string | undefined }) | string {
@@ -21,7 +33,7 @@ export function readOrder(
       : `"value" must be one of ${setting.values.join(", ")}.`;
   }
   if (drill === undefined) {
-    const isValid = only === undefined || (typeof only === "string" && /^\w[\w.-]{0,99}$/.test(only));
+    const isValid = only === undefined || /^\w[\w.-]{0,99}$/.test(only);
     if (!isValid) return '"only" must be the name of a scenario.';
     if (recheck === undefined) return { kind: "all", only, value };
     const [id, problem] = [stringAt(recheck, "drill"), numberAt(recheck, "problem")];

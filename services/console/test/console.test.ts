@@ -146,7 +146,7 @@ test("a node that stops responding during a split is named, and no other is aske
     return { kind: "unreachable", reason: "no response" };
   };
   const nodes = parseMembers("node-1=z=a:1,node-2=z=b:1");
-  const reply = await splitPartition(fetchJson, { nodes, partition: 7, at: null, healthTimeoutMs: 1, timeoutMs: 1 });
+  const reply = await splitPartition(fetchJson, { nodes, partition: 7, healthTimeoutMs: 1, timeoutMs: 1 });
   assert.equal(reply.status, 502);
   assert.match(JSON.stringify(reply.body), /node-1 stopped responding/);
   assert.equal(posts, 1);

@@ -19,10 +19,9 @@ import { parseConsoleArguments } from "../src/arguments.ts";
 import { createConsole } from "../src/console.ts";
 import { EventLog } from "../src/event-log.ts";
 import type { IncidentManager } from "../src/incident/incident-manager.ts";
-import { incidentReads } from "../src/incident/incident-routes.ts";
+import { incidentHandlers } from "../src/incident/incident-handlers.ts";
 import { routesByGuestAccess } from "../src/sharing/guest-routes.ts";
 import { withReachableEndpoints } from "../src/sharing/reachable-endpoints.ts";
-import { serveRoutes } from "../src/sharing/route-table.ts";
 import { withoutKeys } from "../src/sharing/without-keys.ts";
 
 const guestRequest = { method: "GET", path: "", headers: {}, body: undefined, isGuest: true };
@@ -78,24 +77,6 @@ test("every route is classified once, and the guest login is served or refused a
     if (!/ \/(health|metrics)$/.test(route)) assert.equal((await call(route, "guest:secret")).status, 401, route);
   }
   assert.equal((await call("POST /api/kill", "ada:secret")).status, 502, "the first login's command is forwarded");
-});
-
-test("a route that nobody has classified is refused to a guest, also by HEAD and below a classified prefix", async () => {
-  const serve = () => ({ status: 200, body: {} });
-  const handler = serveRoutes({
-    "GET /*": serve,
-    "GET /api/new": serve,
-    "GET /lab/*": serve,
-    "GET /lab/new/*": serve,
-    "POST /api/now": serve,
-  });
-  for (const route of ["GET /api/new", "HEAD /api/new", "GET /lab/new/x", "POST /api/now"]) {
-    const [method, path] = route.split(" ") as [string, string];
-    const statuses = [true, false].map(
-      async (isGuest) => (await handler({ ...guestRequest, method, path, isGuest })).status,
-    );
-    assert.deepEqual(await Promise.all(statuses), [403, 200], route);
-  }
 });
 
 test("no parameter of a fault that holds a key reaches a guest, in its id, its sentence or another sentence", () => {
@@ -197,11 +178,11 @@ test("a guest's download of a debrief has the outcome of the check, without its 
       { at: 1, text: "The incident ended." },
     ],
   };
-  const serve = incidentReads({ viewOf: () => ({ debrief }) } as unknown as IncidentManager)[
-    "/api/incident/debriefs/*"
+  const serve = incidentHandlers({ viewOf: () => ({ debrief }) } as unknown as IncidentManager)[
+    "GET /api/incident/debriefs/*"
   ];
-  assert.match(String(serve({ ...guestRequest, isGuest: false }, "a.md").body), /canary was lost/);
-  const text = String(serve(guestRequest, "a.md").body);
+  assert.match(String(serve("a.md", { ...guestRequest, isGuest: false }).body), /canary was lost/);
+  const text = String(serve("a.md", guestRequest).body);
   assert.doesNotMatch(text, /canary/);
   assert.match(text, /check failed\.\n[^]*The incident ended/);
 });

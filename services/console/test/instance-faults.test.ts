@@ -26,7 +26,7 @@ test("the name of a service stands for all its instances", async () => {
   const { body } = await actOnProgram(deps, sources, { action: "kill", target: "cart", from: undefined });
   assert.deepEqual(ids(), ["kill cart@az-1", "kill cart@az-2"]);
   assert.deepEqual(
-    (body as { processes: { state: string }[] }).processes.map(({ state }) => state),
+    (body as { processes: readonly { state: string }[] }).processes.map(({ state }) => state),
     ["killed", "killed"],
   );
 });

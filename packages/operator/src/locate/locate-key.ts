@@ -32,7 +32,11 @@ export interface LocateRequest {
 const tableNameLengthMax = 255;
 
 /** Returns 200 with a KeyLocation, or an error message. */
-export async function locateKey(deps: LocateDeps, sources: Sources, request: LocateRequest): Promise<Reply<KeyLocation>> {
+export async function locateKey(
+  deps: LocateDeps,
+  sources: Sources,
+  request: LocateRequest,
+): Promise<Reply<KeyLocation>> {
   const { table } = request;
   if (table.split(/\/(.*)/s).some((name) => name.length > tableNameLengthMax)) {
     return failure(400, `A table's name has at most ${tableNameLengthMax} characters.`);

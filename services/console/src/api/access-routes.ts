@@ -2,9 +2,7 @@
 import type { Denial } from "@azimuth/access/authorization/authorizer.ts";
 import type { Explanation } from "@azimuth/iam/policy/explain.ts";
 import { json, query } from "./route.ts";
-import { anyText, members, nothing, satisfying } from "./schemas.ts";
-
-const object = satisfying((value): value is object => typeof value === "object" && value !== null, "an object");
+import { anyObject, anyText, members, nothing } from "./schemas.ts";
 
 export const accessRoutes = {
   /** The users and roles, and a router's latest denials. */
@@ -14,7 +12,7 @@ export const accessRoutes = {
   }),
   /** Authorizes a request without executing it. */
   "POST /api/access/explain": query({
-    request: members({ Principal: anyText, Operation: anyText, Request: object, Context: object }),
+    request: members({ Principal: anyText, Operation: anyText, Request: anyObject, Context: anyObject }),
     response: json<{ readonly Explanations: readonly Explanation[] }>(),
   }),
 };

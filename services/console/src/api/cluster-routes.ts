@@ -3,14 +3,17 @@ import * as v from "valibot";
 import type { CapacityReading } from "@azimuth/drills/evidence/consumed-capacity.ts";
 import type { LiveReport } from "@azimuth/drills/run/service/live-report.ts";
 import type { OutsideFaults } from "@azimuth/faults/outside-fault.ts";
+import { isNames } from "@azimuth/operator/agent-commands.ts";
 import type { CapacityReport } from "@azimuth/operator/capacity-report.ts";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import { heatMinutes, type HeatMap } from "@azimuth/operator/heat/heat-map.ts";
 import type { KeyLocation } from "@azimuth/operator/locate/key-location.ts";
-import type { LocateRequest } from "@azimuth/operator/locate/locate-key.ts";
 import type { NodeActionReply, NodeCopies } from "@azimuth/operator/node-actions.ts";
-import type { LeaderMove } from "@azimuth/operator/operations/move-leader.ts";
-import type { OperationReport, SeenOperations } from "@azimuth/operator/operations/operation.ts";
+import {
+  parseOperationReport,
+  type OperationReport,
+  type SeenOperations,
+} from "@azimuth/operator/operations/operation.ts";
 import type { ScrubRequest, ScrubResult } from "@azimuth/operator/scrub/scrub-report.ts";
 import type { FaultsReply } from "@azimuth/operator/send-fault.ts";
 import type { SplitReply } from "@azimuth/operator/split-partition.ts";
@@ -18,9 +21,14 @@ import type { ClusterHistory, ClusterNow } from "../cluster-watch.ts";
 import type { EventList } from "../event-log.ts";
 import type { SignalsView } from "../signals/signal-watch.ts";
 import { action, json, query, type Empty } from "./route.ts";
-import { anyText, checkedLater, flag, integer, members, nothing, oneOf } from "./schemas.ts";
+import { anyText, checkedLater, flag, integer, members, nothing, oneOf, parsedBy, satisfying } from "./schemas.ts";
 
 const partition = integer(0, Number.MAX_SAFE_INTEGER, "the number of a partition");
+const sortKey = satisfying(
+  (value): value is string | readonly string[] => typeof value === "string" || isNames(value),
+  "a string or a list of strings",
+);
+const invalidReport = 'The body needs the "id", "change" and "state" of an operation.';
 
 export const clusterRoutes = {
   /** The status, faults, traffic and events from one poll, as the page shows them. */
@@ -50,7 +58,15 @@ export const clusterRoutes = {
     response: json<HeatMap>(),
   }),
   /** A key's partition and replicas, and the ring. */
-  "POST /api/locate": query({ request: checkedLater<LocateRequest>(), response: json<KeyLocation>() }),
+  "POST /api/locate": query({
+    request: members({
+      table: anyText,
+      key: v.optional(anyText),
+      sortKey: v.optional(sortKey),
+      join: v.optional(anyText),
+    }),
+    response: json<KeyLocation>(),
+  }),
   "POST /api/split": action({
     request: members({ partition, at: v.optional(anyText) }),
     response: json<SplitReply>(),
@@ -60,12 +76,19 @@ export const clusterRoutes = {
     response: json<{ readonly results: readonly ScrubResult[] }>(),
   }),
   /** Moves a leader, with which a drill prepares the loss of a zone. */
-  "POST /api/move-leader": action({ request: checkedLater<LeaderMove>(), response: json<Empty>() }),
+  "POST /api/move-leader": action({
+    request: members({ partition, from: anyText, to: integer(0, Number.MAX_SAFE_INTEGER, "the number of a node") }),
+    response: json<Empty>(),
+  }),
 
   "GET /api/nodes": query({ request: nothing, response: json<{ readonly nodes: readonly NodeCopies[] }>() }),
-  /** Drains a node, uses it again or removes it. */
+  /** Drains a node, uses it again or removes it. `wish` is the former name of `action`. */
   "POST /api/nodes": action({
-    request: members({ name: anyText, action: anyText, force: v.optional(flag) }),
+    request: v.pipe(
+      members({ name: anyText, action: v.optional(anyText), wish: v.optional(anyText), force: v.optional(flag) }),
+      v.transform(({ name, wish = "", action: given = wish, force }) => ({ name, action: given, force })),
+      v.check((request) => request.action !== "", 'The body must be like { "name": "node-2", "action": "drain" }.'),
+    ),
     response: json<NodeActionReply>(),
   }),
   /** The reasons for which a drain or a removal is not safe now. */
@@ -77,7 +100,10 @@ export const clusterRoutes = {
   /** The same after a read of the nodes' events. */
   "GET /api/operations/latest": query({ request: nothing, response: json<SeenOperations>() }),
   /** Takes a client's report on an operation of several requests. */
-  "POST /api/operations": action({ request: checkedLater<OperationReport>(), response: json<Empty>() }),
+  "POST /api/operations": action({
+    request: parsedBy<OperationReport>((body) => parseOperationReport(body) ?? invalidReport),
+    response: json<Empty>(),
+  }),
 
   /** The part of the status that describes the user's service. */
   "GET /api/service": query({ request: nothing, response: json<Pick<ClusterStatus, "service">>() }),

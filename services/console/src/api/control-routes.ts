@@ -5,6 +5,8 @@ import * as v from "valibot";
 import { seedMax, type CatalogEntry } from "@azimuth/faults/catalog.ts";
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import type { SerializedRecord } from "@azimuth/faults/legacy-names.ts";
+import { parseFault } from "@azimuth/faults/parse-fault.ts";
+import { isJson } from "@azimuth/harness/data/item.ts";
 import type { ActionReply } from "@azimuth/operator/act-on-processes.ts";
 import { isNames, isTarget, type EndedFault } from "@azimuth/operator/agent-commands.ts";
 import type { ClaimRequest } from "@azimuth/operator/agents/claim.ts";
@@ -12,11 +14,26 @@ import type { RecordedArrivals, ReplicationReport } from "@azimuth/operator/repl
 import type { RecordedRequests } from "@azimuth/operator/request-record.ts";
 import type { FaultsReply, HealedReply } from "@azimuth/operator/send-fault.ts";
 import type { StopReply } from "@azimuth/operator/stops/perform-stop.ts";
+import { isSearch } from "@azimuth/tracing/request-log.ts";
 import type { RequestLog, RequestLogQuery, Trace } from "@azimuth/tracing/trace-types.ts";
 import type { ResetResult, SnapshotSummary } from "../control/data-manager.ts";
-import type { verdictResponse } from "../control/verdict-response.ts";
+import type { ProgramReply } from "../control/instance-faults.ts";
+import type { RequestList } from "../control/request-log.ts";
+import type { VerdictResponse } from "../control/verdict-response.ts";
 import { action, json, query, type Empty } from "./route.ts";
-import { checkedLater, flag, integer, members, nothing, oneOf, onlyMembers, satisfying, text } from "./schemas.ts";
+import {
+  anyText,
+  checkedLater,
+  flag,
+  integer,
+  members,
+  nothing,
+  oneOf,
+  onlyMembers,
+  parsedBy,
+  satisfying,
+  text,
+} from "./schemas.ts";
 
 /** A fault, or one that a form has built from the catalog. */
 type FaultBody = FaultSpec | { readonly kind: string; readonly [parameter: string]: unknown };
@@ -25,9 +42,32 @@ type FaultBody = FaultSpec | { readonly kind: string; readonly [parameter: strin
 const waitMsMax = 600_000;
 
 const target = satisfying(isTarget, "the name of a node, a router or a zone");
-const onProcesses = action({ request: members({ target, from: v.optional(target) }), response: json<ActionReply>() });
-const injection = action({ request: checkedLater<FaultBody>(), response: json<FaultsReply>() });
+const onProcesses = action({
+  request: members({ target, from: v.optional(target) }),
+  response: json<ActionReply | ProgramReply>(),
+});
+const injection = action({
+  request: parsedBy<FaultBody, FaultSpec>((body) => {
+    const parsed = parseFault(body);
+    return parsed.kind === "invalid" ? parsed.message : parsed.spec;
+  }),
+  response: json<FaultsReply>(),
+});
 const ofSnapshot = action({ request: onlyMembers({ name: text }), response: json<SnapshotSummary>() });
+const search = v.pipe(
+  v.unknown(),
+  v.transform((body) => ({ search: body })),
+);
+const listing = onlyMembers({
+  observation: v.optional(text),
+  table: v.optional(text),
+  operation: v.optional(text),
+  limit: v.optional(integer(1, 20_000), 1_000),
+});
+const positionByRouter = satisfying(
+  (value): value is Readonly<Record<string, number>> => isJson(value),
+  'an object like { "router-1": 17 }',
+);
 
 export const controlRoutes = {
   "GET /api/fault-kinds": query({ request: nothing, response: json<{ readonly kinds: readonly CatalogEntry[] }>() }),
@@ -49,8 +89,12 @@ export const controlRoutes = {
   "POST /api/cut": onProcesses,
   /** Ends all faults, the one with this `id`, or the network faults of a `target`. */
   "POST /api/heal": action({
-    request: onlyMembers({ id: v.optional(text), target: v.optional(target), from: v.optional(target) }),
-    response: json<HealedReply | ActionReply>(),
+    request: v.pipe(
+      onlyMembers({ id: v.optional(anyText), target: v.optional(target), from: v.optional(target) }),
+      // Such a body would end all faults, although its author meant only some.
+      v.check((body) => body.from === undefined || body.target !== undefined, '"from" needs "target".'),
+    ),
+    response: json<HealedReply | ActionReply | ProgramReply>(),
   }),
   /** Stops or restarts a target when the control plane permits it. /api/stop and /api/restart ask nobody. */
   "POST /api/planned-stop": action({
@@ -101,19 +145,35 @@ export const controlRoutes = {
       expect: v.optional(checkedLater<object>()),
       ignore: v.optional(checkedLater<string | object>()),
     }),
-    response: json<Awaited<ReturnType<typeof verdictResponse>>>(),
+    response: json<VerdictResponse>(),
   }),
   "POST /api/observations/delete": action({
     request: onlyMembers({ id: text }),
     response: json<{ readonly id: string }>(),
   }),
 
-  /** Searches the routers' request logs. */
-  "POST /api/request-log": query({ request: checkedLater<RequestLogQuery>(), response: json<RequestLog>() }),
+  /** Searches the routers' request logs. A body that is no search asks for the requests with their bodies. */
+  "POST /api/request-log": query({
+    request: v.pipe(
+      checkedLater<RequestLogQuery>(),
+      v.lazy((body) => (isSearch(body) ? search : listing)),
+    ),
+    response: json<RequestLog>(),
+    otherResponse: json<RequestList>(),
+  }),
   "POST /api/trace": query({ request: checkedLater<{ readonly requestId: string }>(), response: json<Trace>() }),
-  /** Serves the routers' records to a drill that runs on another host and can reach only the console. */
+  /**
+   * Serves a drill that can reach only the console: the routers' records `after` a position, their records of global
+   * tables (`arrivalsAfter`, `backlogs`), or the order to record full requests (`forMs`).
+   */
   "POST /api/record": action({
-    request: checkedLater<object>(),
+    request: members({
+      after: v.optional(positionByRouter),
+      pages: v.optional(anyText),
+      forMs: v.optional(v.number("a number of milliseconds")),
+      arrivalsAfter: v.optional(positionByRouter),
+      backlogs: v.optional(flag),
+    }),
     response: json<
       | { readonly records: readonly RecordedRequests[] }
       | { readonly problems: readonly string[] }

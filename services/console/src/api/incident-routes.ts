@@ -35,5 +35,5 @@ export const incidentRoutes = {
     response: json<{ readonly debriefs: readonly ListedDebrief[] }>(),
   }),
   /** The debrief of the incident with an id. ID.md is the same as Markdown. */
-  "GET /api/incident/debriefs/*": query({ request: restOfPath, response: json<EndedView>() }),
+  "GET /api/incident/debriefs/*": query({ request: restOfPath, response: json<EndedView>(), otherResponse: file }),
 };

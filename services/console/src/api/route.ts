@@ -6,10 +6,12 @@ export interface Json<Body> {
   readonly body?: Body;
 }
 
-export interface Row<Schema extends v.GenericSchema, Body> {
+export interface Row<Schema extends v.GenericSchema, Body, Other> {
   /** The schema of a POST's body. That of a GET is `nothing`, or `restOfPath` if the route ends with an asterisk. */
   readonly request: Schema;
   readonly response: Json<Body>;
+  /** The response to a form of the request that only other clients than the page send. */
+  readonly otherResponse?: Json<Other>;
 }
 
 export function json<Body>(): Json<Body> {
@@ -23,11 +25,11 @@ export const file: Json<string | Uint8Array> = {};
 export type Empty = Readonly<Record<string, never>>;
 
 /** Declares a route that changes nothing, so that the page may repeat its request at any time. */
-export function query<Schema extends v.GenericSchema, Body>(row: Row<Schema, Body>) {
+export function query<Schema extends v.GenericSchema, Body, Other = never>(row: Row<Schema, Body, Other>) {
   return { ...row, isQuery: true } as const;
 }
 
 /** Declares a route that changes the cluster, or what all visitors see. */
-export function action<Schema extends v.GenericSchema, Body>(row: Row<Schema, Body>) {
+export function action<Schema extends v.GenericSchema, Body, Other = never>(row: Row<Schema, Body, Other>) {
   return { ...row, isQuery: false } as const;
 }

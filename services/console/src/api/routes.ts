@@ -1,11 +1,12 @@
 // The table of the console's routes, from which the server and the page derive their types. A route's name is like
 // "GET /api/status" or "GET /lab/*". The page imports only types from here.
 import type * as v from "valibot";
+import type { HttpRequest, Reply } from "@azimuth/operator/http.ts";
 import { accessRoutes } from "./access-routes.ts";
 import { clusterRoutes } from "./cluster-routes.ts";
 import { controlRoutes } from "./control-routes.ts";
 import { incidentRoutes } from "./incident-routes.ts";
-import { file, json, query } from "./route.ts";
+import { file, json, query, type Json } from "./route.ts";
 import { runRoutes } from "./run-routes.ts";
 import { nothing, restOfPath } from "./schemas.ts";
 import { tableRoutes } from "./table-routes.ts";
@@ -40,3 +41,13 @@ export type RequestOf<Name extends RouteName> = v.InferInput<Routes[Name]["reque
 
 /** The body of a successful response. */
 export type ResponseOf<Name extends RouteName> = Required<Routes[Name]["response"]>["body"];
+
+/** The server's handler of each route. It gets a request that the route's schema has accepted. */
+export type Handlers = {
+  readonly [Name in RouteName]: Handler<
+    v.InferOutput<Routes[Name]["request"]>,
+    ResponseOf<Name> | (Routes[Name]["otherResponse"] extends Json<infer Other> | undefined ? Other : never)
+  >;
+};
+
+export type Handler<Request, Body> = (request: Request, http: HttpRequest) => Reply<Body> | Promise<Reply<Body>>;

@@ -2,7 +2,7 @@
 // of faults, and assertions that give a verdict. An experiment runs on a simulated cluster.
 import * as v from "valibot";
 import { seedMax } from "@azimuth/faults/catalog.ts";
-import type { verdictResponse } from "../control/verdict-response.ts";
+import type { VerdictResponse } from "../control/verdict-response.ts";
 import type { ListedDrill } from "../drill-archive.ts";
 import type { DrillView } from "../drill-view.ts";
 import type { ExperimentForm } from "../experiments/experiment-form.ts";
@@ -10,7 +10,17 @@ import type { ExperimentsView, ExperimentText } from "../experiments/experiment-
 import type { OrderedRecheck, RunnerPoll, RunnerReply } from "../runner-protocol.ts";
 import type { TourView } from "../tour/tour.ts";
 import { action, file, json, query, type Empty } from "./route.ts";
-import { anyText, checkedLater, flag, integer, members, nothing, onlyMembers, restOfPath } from "./schemas.ts";
+import {
+  anyText,
+  checkedLater,
+  flag,
+  integer,
+  members,
+  nothing,
+  onlyMembers,
+  restOfPath,
+  satisfying,
+} from "./schemas.ts";
 
 export interface BuiltInDrill {
   readonly name: string;
@@ -22,6 +32,12 @@ export interface BuiltInDrill {
   readonly refusal?: string | undefined;
 }
 
+const experimentLengthMax = 16_000;
+
+const experiment = satisfying(
+  (value): value is string => typeof value === "string" && value.length <= experimentLengthMax,
+  `the experiment's file, with at most ${experimentLengthMax} characters`,
+);
 const drillCheck = action({ request: members({}), response: json<DrillView | null>() });
 
 export const runRoutes = {
@@ -56,7 +72,7 @@ export const runRoutes = {
   /** Waits for the verdict of the console's drill. */
   "POST /api/drills/verdict": query({
     request: onlyMembers({}),
-    response: json<Awaited<ReturnType<typeof verdictResponse>>>(),
+    response: json<VerdictResponse>(),
   }),
   /** The latest drills, and a sentence that says for how long the console keeps them. */
   "GET /api/drills/runs": query({
@@ -77,9 +93,9 @@ export const runRoutes = {
     request: nothing,
     response: json<{ readonly experiments: readonly (ExperimentText & { readonly question: string })[] }>(),
   }),
-  "POST /api/experiments/form": query({ request: members({ text: anyText }), response: json<ExperimentForm>() }),
+  "POST /api/experiments/form": query({ request: members({ text: experiment }), response: json<ExperimentForm>() }),
   "POST /api/experiments": action({
-    request: members({ name: v.optional(anyText), text: anyText }),
+    request: members({ name: v.optional(anyText), text: experiment }),
     response: json<ExperimentsView>(),
   }),
   "POST /api/experiments/stop": action({ request: members({}), response: json<ExperimentsView>() }),

@@ -1,89 +1,75 @@
-// The routes with which a test suite in any language controls a cluster: faults, reset, snapshots, observations with
-// their verdicts, the request log and traces. docs/reference/control-api.yaml describes them, and
-// test/cluster/control-api.test.ts compares that file with this server. An observation records the traffic and the
-// faults of a period; its verdict says whether they show a bug.
+// Serves the routes with which a test suite in any language controls a cluster (api/control-routes.ts).
 import { collectEndedFaults } from "@azimuth/drills/run/ended-faults.ts";
+import { collectArrivals, collectBacklogs } from "@azimuth/drills/run/regions/collect-replication.ts";
 import { entriesWithLegacyNames, serializeRecord } from "@azimuth/faults/legacy-names.ts";
+import { collectRequests, keepRequests, type RecordSources } from "@azimuth/operator/collect-requests.ts";
 import { collectStatus, type Sources } from "@azimuth/operator/collect-status.ts";
-import { failure, type HttpReply } from "@azimuth/operator/http.ts";
+import { failure, ok, type FetchJson } from "@azimuth/operator/http.ts";
+import { limitPage } from "@azimuth/operator/request-record.ts";
 import { listFaults, type FaultSources } from "@azimuth/operator/send-fault.ts";
 import { collectTrace } from "@azimuth/tracing/collect-trace.ts";
-import { collectRequestLog, isSearch } from "@azimuth/tracing/request-log.ts";
-import type { DrillManager, DrillManagerDeps } from "../drill-manager.ts";
+import { collectRequestLog } from "@azimuth/tracing/request-log.ts";
+import type { Handlers } from "../api/routes.ts";
+import type { DrillManagerDeps } from "../drill-manager.ts";
 import type { ServiceAccess } from "../service-access.ts";
-import { ControlError } from "./control-error.ts";
 import { DataManager, type DataManagerDeps, type DeclaredTablesDeps } from "./data-manager.ts";
-import { faultRoutes } from "./fault-routes.ts";
+import { faultHandlers } from "./fault-handlers.ts";
 import type { InstanceFaultDeps } from "./instance-faults.ts";
 import { Observations } from "./observations.ts";
-import { readMembers } from "./read-members.ts";
-import { serveRequestLog } from "./request-log.ts";
+import { listRequests } from "./request-log.ts";
 import { verdictResponse } from "./verdict-response.ts";
 
 export interface ControlApiDeps extends DrillManagerDeps, DeclaredTablesDeps {
   readonly access: ServiceAccess;
-  readonly drills: DrillManager;
   readonly stopActivities: DataManagerDeps["stopActivities"];
   readonly instances: InstanceFaultDeps["instances"];
 }
 
-export interface ControlApi {
-  readonly get: Readonly<Record<string, () => HttpReply | Promise<HttpReply>>>;
-  readonly post: Readonly<Record<string, (body: unknown) => Promise<HttpReply>>>;
-}
-
 /** `cluster` has the timeout for a status, and `actions` the longer one for a change. */
-export function createControlApi(deps: ControlApiDeps, cluster: Sources, actions: FaultSources): ControlApi {
+export function createControlApi(deps: ControlApiDeps, cluster: Sources, actions: FaultSources) {
+  const { clock, fetchJson } = deps;
   // A poll that the page has already begun could show the state before a change, so these polls are not shared.
-  const status = () => collectStatus(deps.fetchJson, cluster, deps.clock.wallNow());
+  const status = () => collectStatus(fetchJson, cluster, clock.wallNow());
   const observations = new Observations({ ...deps, status }, cluster);
-  const faults = faultRoutes({ ...deps, status, observations }, actions);
   const data = new DataManager({ ...deps, status, observations }, actions);
-  const readLog = route((body) => serveRequestLog({ ...deps, observations }, actions, body));
   return {
-    get: {
-      "/api/fault-kinds": () => ({ status: 200, body: { kinds: entriesWithLegacyNames } }),
-      "/api/faults": () => listFaults(deps, cluster),
-      "/api/faults/ended": async () => {
-        const faults = await collectEndedFaults(deps, cluster.agents);
-        return faults === undefined
-          ? failure(502, "No host agent responds.")
-          : { status: 200, body: { faults: faults.map(serializeRecord), now: deps.clock.wallNow() } };
-      },
-      "/api/snapshots": () => ({ status: 200, body: { snapshots: data.listSnapshots() } }),
+    ...faultHandlers({ ...deps, status, observations }, actions),
+    "GET /api/fault-kinds": () => ok({ kinds: entriesWithLegacyNames }),
+    "GET /api/faults": () => listFaults(deps, cluster),
+    "GET /api/faults/ended": async () => {
+      const faults = await collectEndedFaults(deps, cluster.agents);
+      return faults === undefined
+        ? failure(502, "No host agent responds.")
+        : ok({ faults: faults.map(serializeRecord), now: clock.wallNow() });
     },
-    post: {
-      ...Object.fromEntries(Object.entries(faults).map(([path, serve]) => [path, catchingErrors(serve)])),
-      "/api/reset": route((body) => data.reset(body)),
-      "/api/snapshots": route((body) => data.takeSnapshot(body)),
-      "/api/snapshots/restore": route((body) => data.restoreSnapshot(body)),
-      "/api/snapshots/delete": route((body) => data.deleteSnapshot(body)),
-      "/api/observations": route((body) => observations.open(body)),
-      "/api/observations/verdict": route(async (body) => verdictResponse(await observations.verdict(body))),
-      "/api/observations/delete": route((body) => observations.delete(body)),
-      "/api/request-log": (body) => (isSearch(body) ? collectRequestLog(deps.fetchJson, cluster, body) : readLog(body)),
-      "/api/trace": (body) => collectTrace(deps.fetchJson, cluster, body),
-      "/api/drills/verdict": route(async (body) => {
-        readMembers(body, []);
-        const verdict = await deps.drills.verdict();
-        if (verdict === undefined) throw new ControlError(404, "No drill has been started.");
-        return verdict;
-      }),
+    "POST /api/reset": ({ tables }) => data.reset(tables).then(ok),
+    "GET /api/snapshots": () => ok({ snapshots: data.listSnapshots() }),
+    "POST /api/snapshots": ({ name }) => data.takeSnapshot(name).then(ok),
+    "POST /api/snapshots/restore": ({ name }) => data.restoreSnapshot(name).then(ok),
+    "POST /api/snapshots/delete": ({ name }) => ok(data.deleteSnapshot(name)),
+    "POST /api/observations": async (request) => ok({ id: await observations.open(request) }),
+    "POST /api/observations/verdict": (request) => observations.verdict(request).then(verdictResponse).then(ok),
+    "POST /api/observations/delete": ({ id }) => {
+      observations.delete(id);
+      return ok({ id });
     },
-  };
+    "POST /api/request-log": (request) =>
+      "search" in request
+        ? collectRequestLog(fetchJson, cluster, request.search)
+        : listRequests({ ...deps, observations }, actions, request).then(ok),
+    "POST /api/trace": (body) => collectTrace(fetchJson, cluster, body),
+    "POST /api/record": recordHandler(fetchJson, actions),
+  } satisfies Partial<Handlers>;
 }
 
-function route(serve: (body: unknown) => unknown): (body: unknown) => Promise<HttpReply> {
-  return catchingErrors(async (body) => ({ status: 200, body: await serve(body) }));
-}
-
-export function catchingErrors(serve: (body: unknown) => Promise<HttpReply>): (body: unknown) => Promise<HttpReply> {
-  return async (body) => {
-    try {
-      return await serve(body);
-    } catch (error) {
-      if (!(error instanceof ControlError)) throw error;
-      return failure(error.status, error.message);
-    }
+function recordHandler(fetchJson: FetchJson, { routers, timeoutMs }: RecordSources): Handlers["POST /api/record"] {
+  const sources = { routers, timeoutMs };
+  return async ({ after, pages, forMs, arrivalsAfter, backlogs }) => {
+    if (backlogs === true) return ok({ reports: await collectBacklogs(fetchJson, sources) });
+    if (arrivalsAfter !== undefined) return ok({ arrivals: await collectArrivals(fetchJson, sources, arrivalsAfter) });
+    if (forMs !== undefined) return ok({ problems: await keepRequests(fetchJson, sources, "full", forMs) });
+    if (after === undefined) return failure(400, 'Expected { "after": { "router-1": 17 } }.');
+    const records = await collectRequests(fetchJson, { ...sources, omitsLongPages: pages === "short" }, after);
+    return ok({ records: records.map((page) => limitPage(page, records.length)) });
   };
 }

@@ -4,13 +4,7 @@ import { restoreDeclaredTables } from "@azimuth/harness/tables/create-tables.ts"
 import type { TableSetup } from "@azimuth/harness/tables/table-setup.ts";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import { regionNamesOf } from "@azimuth/operator/regions/region-sources.ts";
-import {
-  endFaults,
-  listFaults,
-  type FaultSources,
-  type FaultsReply,
-  type HealedReply,
-} from "@azimuth/operator/send-fault.ts";
+import { endFaults, listFaults, type FaultSources, type HealedReply } from "@azimuth/operator/send-fault.ts";
 import type { Service } from "@azimuth/operator/signed-client.ts";
 import { awaitReplicas, awaitRequests, awaitService } from "./await-cluster.ts";
 import { ClusterData, type SavedData } from "./cluster-data.ts";
@@ -19,7 +13,6 @@ import { dropDeletedTables } from "./drop-deleted-tables.ts";
 import { forgetClientTokens } from "./forget-client-tokens.ts";
 import type { Observations, ObservationsDeps } from "./observations.ts";
 import { openDatabase, openForDeclaredTables } from "./open-database.ts";
-import { readMembers, readOptionalText, readText } from "./read-members.ts";
 import { snapshotBytesMax } from "./table-data.ts";
 
 export interface DeclaredTablesDeps {
@@ -70,11 +63,7 @@ export class DataManager {
     this.#sources = sources;
   }
 
-  reset(body: unknown): Promise<ResetResult> {
-    const { tables: action = "empty" } = readMembers(body, ["tables"]);
-    if (action !== "empty" && action !== "drop" && action !== "keep") {
-      throw new ControlError(400, '"tables" must be one of empty, drop, keep.');
-    }
+  reset(action: "empty" | "drop" | "keep"): Promise<ResetResult> {
     return this.#enqueue(async () => {
       const [deps, sources] = [this.#deps, this.#sources];
       await deps.stopActivities();
@@ -105,8 +94,7 @@ export class DataManager {
   }
 
   /** Replaces a snapshot of the same name. */
-  takeSnapshot(body: unknown): Promise<SnapshotSummary> {
-    const given = readOptionalText("name", readMembers(body, ["name"]).name);
+  takeSnapshot(given: string | undefined): Promise<SnapshotSummary> {
     return this.#enqueue(async () => {
       const name = given ?? this.#freeName();
       const others = this.listSnapshots().filter((other) => other.name !== name);
@@ -127,9 +115,9 @@ export class DataManager {
     });
   }
 
-  restoreSnapshot(body: unknown): Promise<SnapshotSummary> {
+  restoreSnapshot(name: string): Promise<SnapshotSummary> {
     return this.#enqueue(async () => {
-      const { summary, saved } = this.#find(body);
+      const { summary, saved } = this.#find(name);
       const [data] = await Promise.all([this.#open(), awaitRequests(this.#deps, this.#sources)]);
       await data.restore(saved);
       await forgetClientTokens(this.#deps, this.#sources);
@@ -138,21 +126,20 @@ export class DataManager {
     });
   }
 
-  deleteSnapshot(body: unknown): SnapshotSummary {
-    const { summary } = this.#find(body);
+  deleteSnapshot(name: string): SnapshotSummary {
+    const { summary } = this.#find(name);
     this.#snapshotByName.delete(summary.name);
     return summary;
   }
 
   #awaitReplicas(): Promise<void> {
     return awaitReplicas(this.#deps, async () => {
-      const { faults } = (await listFaults(this.#deps, this.#sources)).body as FaultsReply;
+      const { faults } = (await listFaults(this.#deps, this.#sources)).body;
       return faults.length > 0;
     });
   }
 
-  #find(body: unknown): Snapshot {
-    const name = readText("name", readMembers(body, ["name"]).name);
+  #find(name: string): Snapshot {
     const snapshot = this.#snapshotByName.get(name);
     if (snapshot === undefined) throw new ControlError(404, `There is no snapshot ${JSON.stringify(name)}.`);
     return snapshot;

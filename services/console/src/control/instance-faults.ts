@@ -3,10 +3,10 @@
 import { byCaller, splitFault } from "@azimuth/drills/spec/split-fault.ts";
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import { serializeFault } from "@azimuth/faults/legacy-names.ts";
+import type { ActionReply } from "@azimuth/operator/act-on-processes.ts";
 import type { AgentRequest } from "@azimuth/operator/agent-commands.ts";
 import { askAgents } from "@azimuth/operator/ask-agents.ts";
-import { failure, type HttpReply } from "@azimuth/operator/http.ts";
-import { listAt } from "@azimuth/operator/json-fields.ts";
+import { failure, type Reply } from "@azimuth/operator/http.ts";
 import {
   endFaults,
   listFaults,
@@ -29,6 +29,20 @@ export interface InstanceFaultDeps extends FaultDeps {
   readonly instances: () => readonly Placement[];
 }
 
+/** The response to an action on instances. An action that injects a fault fails with the response to that fault. */
+export type ProgramReply =
+  | FaultsReply
+  | (Omit<ActionReply, "processes"> & { readonly processes: readonly ActedInstance[] });
+
+interface ActedInstance {
+  readonly name: string;
+  readonly zone: string | null;
+  readonly kind: string;
+  readonly state: string;
+  readonly changed: boolean;
+  readonly cutFrom: readonly string[];
+}
+
 /** A restart stays listed for this long, so that a poll sees it. */
 const restartMs = 2_500;
 const stateByKind: Readonly<Record<string, string>> = { kill: "killed", stop: "stopped", pause: "paused" };
@@ -45,7 +59,7 @@ export async function sendSplitFault(
   sources: FaultSources,
   spec: FaultSpec,
   lease?: Pick<AgentRequest, "leaseMs">,
-): Promise<HttpReply> {
+): Promise<Reply<FaultsReply>> {
   const [instances, isOfInstance] = [deps.instances(), isInstanceName(spec.target)];
   const hasCaller = "caller" in spec && spec.caller !== undefined;
   if (!isOfInstance && (instances.length === 0 || hasCaller)) return sendFault(deps, sources, spec, lease);
@@ -54,13 +68,9 @@ export async function sendSplitFault(
   const parts = byCaller(spec, instances) as readonly FaultSpec[];
   if (parts.length > 1) {
     const replies = await Promise.all(parts.map((part) => sendSplitFault(deps, sources, part, lease)));
-    const all = (name: keyof FaultsReply): readonly unknown[] => replies.flatMap(({ body }) => listAt(body, name));
-    return (
-      replies.find(({ status }) => status !== 200) ?? {
-        status: 200,
-        body: { faults: all("faults"), problems: all("problems") },
-      }
-    );
+    const bodies = replies.flatMap(({ body }) => ("error" in body ? [] : body));
+    const [faults, problems] = [bodies.flatMap((body) => body.faults), bodies.flatMap((body) => body.problems)];
+    return replies.find(({ status }) => status !== 200) ?? { status: 200, body: { faults, problems } };
   }
   const { onCluster, error } = splitFault(spec, instances);
   if (error !== undefined) return failure(404, error);
@@ -75,7 +85,7 @@ export async function sendSplitFault(
   const faults = mergeListed(replies);
   // One agent that lists the fault is enough.
   return faults.length > 0
-    ? { status: 200, body: { faults, problems: [] } satisfies FaultsReply }
+    ? { status: 200, body: { faults, problems: [] } }
     : failure(502, problems.join(" ") || "No host agent has taken the fault.");
 }
 
@@ -84,11 +94,11 @@ export async function actOnProgram(
   deps: InstanceFaultDeps,
   sources: FaultSources,
   given: InstanceAction,
-): Promise<HttpReply> {
+): Promise<Reply<ProgramReply>> {
   const { target } = given;
   const names = isInstanceName(target) ? [target] : instancesIn(deps.instances(), target).map(({ name }) => name);
   const replies = await Promise.all(names.map((name) => actOnInstance(deps, sources, { ...given, target: name })));
-  const processes = replies.flatMap(({ body }) => listAt(body, "processes"));
+  const processes = replies.flatMap(({ body }) => ("processes" in body ? body.processes : []));
   return replies.find(({ status }) => status !== 200) ?? { status: 200, body: { target, processes, problems: [] } };
 }
 
@@ -99,7 +109,7 @@ export async function actOnProgram(
 export async function restartInstancesIn(deps: InstanceFaultDeps, sources: FaultSources, place: string): Promise<void> {
   const names = instancesIn(deps.instances(), place).map(({ name }) => name);
   if (names.length === 0 || namesProgram(place, names)) return;
-  const { faults } = (await listFaults(deps, sources)).body as FaultsReply;
+  const { faults } = (await listFaults(deps, sources)).body;
   if (faults.some(({ fault }) => fault.target === place && endedKindsByAction["restart"]?.includes(fault.kind))) return;
   await Promise.all(
     names.map((target) => actOnInstance(deps, sources, { action: "restart", target, from: undefined })),
@@ -110,10 +120,9 @@ async function actOnInstance(
   deps: InstanceFaultDeps,
   sources: FaultSources,
   { action, target, from }: InstanceAction,
-): Promise<HttpReply> {
+): Promise<Reply<ProgramReply>> {
   if (from !== undefined) return hasNoSide;
-  const own = async () =>
-    ((await listFaults(deps, sources)).body as FaultsReply).faults.filter(({ fault }) => fault.target === target);
+  const own = async () => (await listFaults(deps, sources)).body.faults.filter(({ fault }) => fault.target === target);
   const before = await own();
   const ending = before.filter(({ fault }) => endedKindsByAction[action]?.includes(fault.kind));
   const isNew =
@@ -142,7 +151,7 @@ async function actOnInstance(
 interface InstanceAction {
   readonly action: string;
   readonly target: string;
-  readonly from: unknown;
+  readonly from: string | undefined;
 }
 
 const hasNoSide = failure(400, 'A network fault of an instance affects all its links, so it has no "from".');

@@ -4,18 +4,21 @@
 import { adminDepsOfCluster, type ReachableCluster } from "@azimuth/drills/run/cluster-deps.ts";
 import type { DrillVerdict } from "@azimuth/drills/judge/drill-verdict.ts";
 import type { Observation } from "@azimuth/drills/run/observation.ts";
-import { seedMax } from "@azimuth/faults/catalog.ts";
-import { isSeed } from "@azimuth/faults/parse-fault.ts";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import type { DrillManagerDeps } from "../drill-manager.ts";
 import type { ServiceAccess } from "../service-access.ts";
 import { ControlError } from "./control-error.ts";
 import { readExpectations } from "./drill-document.ts";
-import { readMembers, readOptionalText, readText } from "./read-members.ts";
 
 export interface ObservationsDeps extends DrillManagerDeps {
   readonly access: ServiceAccess;
   readonly status: () => Promise<ClusterStatus>;
+}
+
+interface VerdictRequest {
+  readonly id: string;
+  readonly expect?: unknown;
+  readonly ignore?: unknown;
 }
 
 const openMax = 8;
@@ -36,22 +39,18 @@ export class Observations {
     return [...this.#openById.values()];
   }
 
-  async open(body: unknown): Promise<{ readonly id: string }> {
-    const { name, seed } = readMembers(body, ["name", "seed"]);
-    if (seed !== undefined && !isSeed(seed)) {
-      throw new ControlError(400, `"seed" must be an integer from 0 to ${seedMax}.`);
-    }
-    const options = { name: readOptionalText("name", name) ?? "Test", seed };
+  /** Returns the ID of the new observation. */
+  async open({ name = "Test", seed }: { readonly name?: string; readonly seed?: number }): Promise<string> {
     const { Observation } = await import("@azimuth/drills/run/observation.ts");
     const deps = adminDepsOfCluster({ ...this.#deps, runCommand: undefined }, this.#cluster);
-    const observation = new Observation(deps, options);
+    const observation = new Observation(deps, { name, seed });
     const problems = await observation.begin();
     if (problems.length > 0) throw new ControlError(503, `The observation cannot begin. ${problems.join(" ")}`);
     const id = Buffer.from(this.#deps.random.bytes(8)).toString("hex");
     this.#openById.set(id, observation);
     const [oldest = ""] = this.#openById.keys();
     if (this.#openById.size > openMax) this.#close(oldest);
-    return { id };
+    return id;
   }
 
   find(id: string): Observation {
@@ -64,10 +63,8 @@ export class Observations {
     );
   }
 
-  async verdict(body: unknown): Promise<DrillVerdict> {
-    const members = readMembers(body, ["id", "expect", "ignore"]);
-    const id = readText("id", members.id);
-    const expectations = await readExpectations(members.expect, members.ignore);
+  async verdict({ id, expect, ignore }: VerdictRequest): Promise<DrillVerdict> {
+    const expectations = await readExpectations(expect, ignore);
     const observation = this.find(id);
     this.#close(id);
     const { access, status } = this.#deps;
@@ -76,11 +73,9 @@ export class Observations {
     return verdict;
   }
 
-  delete(body: unknown): { readonly id: string } {
-    const id = readText("id", readMembers(body, ["id"]).id);
+  delete(id: string): void {
     this.find(id);
     this.#close(id);
-    return { id };
   }
 
   /** Runs a change of faults, and lets every open observation note the active faults before and after it. */

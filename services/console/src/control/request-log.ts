@@ -9,7 +9,6 @@ import type { FetchJson } from "@azimuth/operator/http.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import { ControlError } from "./control-error.ts";
 import type { Observations } from "./observations.ts";
-import { readMembers, readOptionalText } from "./read-members.ts";
 
 export interface RequestLogDeps {
   readonly clock: Clock;
@@ -17,17 +16,24 @@ export interface RequestLogDeps {
   readonly observations: Observations;
 }
 
-const limitDefault = 1_000;
-const limitMax = 20_000;
+export interface RequestFilter {
+  readonly observation?: string;
+  readonly table?: string;
+  readonly operation?: string;
+  readonly limit: number;
+}
 
-export async function serveRequestLog(deps: RequestLogDeps, sources: RecordSources, body: unknown) {
-  const { limit = limitDefault, ...filter } = readMembers(body, ["observation", "table", "operation", "limit"]);
-  if (typeof limit !== "number" || !Number.isInteger(limit) || limit < 1 || limit > limitMax) {
-    throw new ControlError(400, `"limit" must be an integer from 1 to ${limitMax}.`);
-  }
-  const [id, table, operation] = (["observation", "table", "operation"] as const).map((name) =>
-    readOptionalText(name, filter[name]),
-  );
+export interface RequestList {
+  readonly requests: readonly ReturnType<typeof describeRequest>[];
+  readonly total: number;
+  readonly missed: number;
+}
+
+export async function listRequests(
+  deps: RequestLogDeps,
+  sources: RecordSources,
+  { observation: id, table, operation, limit }: RequestFilter,
+): Promise<RequestList> {
   const observation = id === undefined ? undefined : deps.observations.find(id);
   const { requests, missed } = await (observation?.requests() ?? readAll(deps, sources));
   const matching = requests.filter(

@@ -3,7 +3,14 @@
 import type { DrillVerdict } from "@azimuth/drills/judge/drill-verdict.ts";
 import { verdictJson } from "@azimuth/drills/report/legacy-names.ts";
 
-export async function verdictResponse(verdict: DrillVerdict) {
+export interface VerdictResponse {
+  readonly result: "passed" | "failed" | "inconclusive";
+  readonly text: string;
+  /** A drill that ended without a verdict has only the outcome. */
+  readonly verdict: ReturnType<typeof verdictJson> | Pick<DrillVerdict, "outcome">;
+}
+
+export async function verdictResponse(verdict: DrillVerdict): Promise<VerdictResponse> {
   const { verdictText } = await import("@azimuth/drills/report/report-text.ts");
   return {
     result: verdict.outcome === "none" ? "inconclusive" : verdict.outcome,

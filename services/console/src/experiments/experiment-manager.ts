@@ -1,7 +1,6 @@
 // Serves the Experiments page. An experiment is a built-in file or a user's own, and runs on a simulated cluster. One
 // runs at a time, for all visitors. The latest reports are kept, each under its own id.
-import { failure, type HttpReply } from "@azimuth/operator/http.ts";
-import { stringAt } from "@azimuth/operator/json-fields.ts";
+import { failure, type HttpReply, type Reply } from "@azimuth/operator/http.ts";
 import { Archive, type ArchiveFormat } from "../history/archive.ts";
 import type { HistoryStore } from "../history/history-store.ts";
 import type { ExperimentProgress } from "./command-protocol.ts";
@@ -51,10 +50,8 @@ interface SavedReport extends Omit<Report, "fileByExtension"> {
 
 const nameLengthMax = 200;
 const reportsMax = 100;
-const textLengthMax = 16_000;
 /** The size beyond which reports are dropped, oldest first. The latest one always stays. */
 const keptBytesMax = 32 * 2 ** 20;
-const badText = `"text" must be the experiment's file, with at most ${textLengthMax} characters.`;
 const contentTypes: Readonly<Record<string, string>> = {
   html: "text/html; charset=utf-8",
   json: "application/json",
@@ -93,7 +90,7 @@ export class ExperimentManager {
     this.#reports = new Archive(format, history);
   }
 
-  async list(): Promise<HttpReply> {
+  async list() {
     const { readForm } = await import("./experiment-form.ts");
     const experiments = (this.#deps?.builtIn() ?? []).map(({ name, text }) => ({
       name,
@@ -103,24 +100,26 @@ export class ExperimentManager {
     return { status: 200, body: { experiments } };
   }
 
-  async form(body: unknown): Promise<HttpReply> {
-    const text = textOf(body);
-    if (text === undefined) return failure(400, badText);
+  async form({ text }: Pick<ExperimentText, "text">) {
     const { readForm } = await import("./experiment-form.ts");
     return { status: 200, body: readForm(text) };
   }
 
-  view(): HttpReply {
+  view(): HttpReply<ExperimentsView> {
     const reports = this.#reports.entries.map(({ id, name, text }) => ({ id, name, text }));
-    return { status: 200, body: { running: this.#running, failed: this.#failed, reports } satisfies ExperimentsView };
+    return { status: 200, body: { running: this.#running, failed: this.#failed, reports } };
   }
 
-  async start(body: unknown): Promise<HttpReply> {
-    const text = textOf(body);
-    if (text === undefined) return failure(400, badText);
+  async start({
+    name: given = "",
+    text,
+  }: {
+    readonly name?: string;
+    readonly text: string;
+  }): Promise<Reply<ExperimentsView>> {
     const { readForm } = await import("./experiment-form.ts");
     // The command says what is wrong with a file whose name cannot be read.
-    const name = readForm(text).name || (stringAt(body, "name") ?? "");
+    const name = readForm(text).name || given;
     if (name === "" || name.length > nameLengthMax) {
       return failure(400, `An experiment needs a "name" of at most ${nameLengthMax} characters.`);
     }
@@ -133,13 +132,13 @@ export class ExperimentManager {
     return this.view();
   }
 
-  stop(): HttpReply {
+  stop(): HttpReply<ExperimentsView> {
     this.#command?.stop();
     return this.view();
   }
 
   /** `file` is a report's id with an extension, such as "3.csv". */
-  report(file: string): HttpReply {
+  report(file: string): Reply<Uint8Array> {
     const [, id = "", extension = ""] = /^(\d+)\.(.+)$/.exec(file) ?? [];
     const body = this.#reports.get(id)?.fileByExtension.get(extension);
     if (body === undefined) return failure(404, "There is no such report; the console keeps only the latest ones.");
@@ -156,11 +155,6 @@ export class ExperimentManager {
     const id = (this.#reports.entries.at(-1)?.id ?? 0) + 1;
     this.#reports.save({ ...experiment, id, fileByExtension: result.fileByExtension });
   }
-}
-
-function textOf(body: unknown): string | undefined {
-  const { text } = (body ?? {}) as { readonly text?: unknown };
-  return typeof text === "string" && text.length <= textLengthMax ? text : undefined;
 }
 
 function bytesOf(reports: readonly Report[]): number {

@@ -39,10 +39,6 @@ export const incidentSeedMax = 9_999_999_999;
 /** A drawn seed is above those of the first two lists, and has few enough other digits to be read out to a class. */
 export const drawnSeeds = { first: 6_600_000_001, count: 99_990 } as const;
 
-export function isIncidentSeed(value: unknown): value is number {
-  return typeof value === "number" && Number.isInteger(value) && value >= 0 && value <= incidentSeedMax;
-}
-
 /** Of N incidents, the seeds 1 to N give each once, and so do the next N in another order. */
 export function incidentOf(seed: number): string {
   const names = seed <= seedMax ? ofLowSeeds : seed < drawnSeeds.first ? ofHighSeeds : ofDrawnSeeds;

@@ -5,11 +5,10 @@ import { listAt } from "@azimuth/operator/json-fields.ts";
 import { endFaults, listFaults } from "@azimuth/operator/send-fault.ts";
 import { claimCluster } from "../control/claim-cluster.ts";
 import { ControlError } from "../control/control-error.ts";
-import { readMembers } from "../control/read-members.ts";
 import { Archive } from "../history/archive.ts";
 import { causes } from "./causes.ts";
 import { debriefFormat, debriefOf, debriefsMax, type KeptDebrief, type ListedDebrief } from "./debrief-archive.ts";
-import { drawnIncidents, drawSeed, incidentOf, incidentSeedMax, isIncidentSeed, withPlayed } from "./draw.ts";
+import { drawnIncidents, drawSeed, incidentOf, withPlayed } from "./draw.ts";
 import { forActions, type IncidentCluster, type IncidentDeps } from "./incident-deps.ts";
 import type { IncidentRecord } from "./incident-record.ts";
 import type { IncidentRun } from "./incident-run.ts";
@@ -24,6 +23,12 @@ type SavedIncident = IncidentRecord & {
   readonly claimId?: string;
   readonly played?: readonly string[];
 };
+
+interface IncidentRequest {
+  readonly name?: string;
+  readonly document?: string;
+  readonly seed?: number;
+}
 
 export class IncidentManager {
   readonly #deps: IncidentDeps;
@@ -115,12 +120,12 @@ export class IncidentManager {
       : "There is no such debrief. The link is of another cluster, or the cluster's data has been deleted since.";
   }
 
-  /** Starts the incident of `{ name?, document?, seed? }`, or throws a ControlError. */
-  async start(body: unknown): Promise<void> {
+  /** Starts the incident of the request, or throws a ControlError. */
+  async start(request: IncidentRequest): Promise<void> {
     if (this.isBusy) throw new ControlError(409, "An incident is still running or healing.");
     this.#isStarting = true;
     try {
-      const { plan, isBuiltIn } = await this.#plan(body);
+      const { plan, isBuiltIn } = await this.#plan(request);
       const claim = await claimCluster(this.#deps, this.#cluster, "a mystery incident in the console");
       if (typeof claim === "string") throw new ControlError(409, claim);
       this.#claim = claim;
@@ -171,12 +176,8 @@ export class IncidentManager {
     return { ...kept, state, report: hasReport ? kept.id : null };
   }
 
-  async #plan(body: unknown): Promise<{ plan: IncidentPlan; isBuiltIn: boolean }> {
-    const { name, document, seed: given } = readMembers(body, ["name", "document", "seed"]);
-    if (given !== undefined && !isIncidentSeed(given)) {
-      throw new ControlError(400, `"seed" must be an integer from 0 to ${incidentSeedMax}.`);
-    }
-    if (document !== undefined && (typeof document !== "string" || name !== undefined)) {
+  async #plan({ name, document, seed: given }: IncidentRequest): Promise<{ plan: IncidentPlan; isBuiltIn: boolean }> {
+    if (document !== undefined && name !== undefined) {
       throw new ControlError(400, '"document" must be YAML text, without a "name" beside it.');
     }
     const { readIncidentFile } = await import("./incident-file.ts");

@@ -2,6 +2,7 @@
 // requests are ordinary signed ones, so they appear in the request log like an application's.
 import { interruptionText } from "@azimuth/drills/evidence/logged-fault.ts";
 import { collectEndedFaults, findEnd } from "@azimuth/drills/run/ended-faults.ts";
+import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import { durationText } from "@azimuth/harness/duration.ts";
@@ -26,8 +27,8 @@ export interface TourDeps extends LocateDeps {
   readonly access: Pick<ServiceAccess, "open">;
   readonly events: (after: number) => Promise<EventList>;
   /** The handlers of POST /api/claim/faults and POST /api/heal. */
-  readonly inject: (fault: object) => Promise<HttpReply>;
-  readonly heal: (body: object) => Promise<HttpReply>;
+  readonly inject: (fault: FaultSpec) => Promise<HttpReply>;
+  readonly heal: (body: { readonly id: string }) => Promise<HttpReply>;
 }
 
 export const tourTable = "AzimuthTour";

@@ -5,7 +5,7 @@ import type { Timer } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { Claim } from "@azimuth/operator/agents/claim.ts";
 import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
-import { failure, type HttpReply } from "@azimuth/operator/http.ts";
+import { failure, type HttpReply, type Reply } from "@azimuth/operator/http.ts";
 import { claimCluster } from "../control/claim-cluster.ts";
 import { ControlError } from "../control/control-error.ts";
 import { withLeaderChange } from "./replay.ts";
@@ -54,7 +54,7 @@ export class Tour {
   }
 
   /** Returns the TourView, and notes that a page is still open. */
-  view(): HttpReply {
+  view(): HttpReply<TourView> {
     const { clock } = this.#deps;
     this.#abandonment?.cancel();
     if (this.#cluster !== undefined) {
@@ -77,8 +77,13 @@ export class Tour {
   }
 
   /** Starts the next step. The request names it, so that a second click or a second page cannot run a further one. */
-  async step(body: unknown): Promise<HttpReply> {
-    const { step, isConfirmed } = (body ?? {}) as { readonly step?: unknown; readonly isConfirmed?: unknown };
+  async step({
+    step,
+    isConfirmed,
+  }: {
+    readonly step: unknown;
+    readonly isConfirmed?: boolean;
+  }): Promise<Reply<TourView>> {
     if (this.#state === "running" || this.#state === "ending") return failure(409, "The last step has not finished.");
     const next = this.#state === "idle" ? 0 : this.#results.length;
     if (step !== next) return failure(409, `"step" must be ${next}, the index of the next step.`);
@@ -120,7 +125,7 @@ export class Tour {
   }
 
   /** Stops the step in progress, ends the tour's fault and deletes its table. */
-  end(notice: string | null = null): HttpReply {
+  end(notice: string | null = null): HttpReply<TourView> {
     const cluster = this.#cluster;
     if (cluster === undefined) return this.view();
     cluster.ending.end();

@@ -339,6 +339,7 @@ test("the lab is built once, at its first request, and again only after a failur
       ...deps,
       fetchJson: () => assert.fail("nobody is asked"),
       metrics: async () => "",
+      pageFiles: async () => ({ "index.html": "the page" }),
       labFiles: async () => (++builds === 1 ? assert.fail("no bundler") : { "index.html": "the lab" }),
     },
     { cluster: "c", nodes: [], routers: [], agents: [], timeoutMs: 1, actionTimeoutMs: 1 },

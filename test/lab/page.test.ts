@@ -185,20 +185,24 @@ test(
   },
 );
 
-test("a finished lesson is still marked after a reload, and one that was left is not", needsBrowser, async (context) => {
-  const visitor = await visit(context, "#lesson=hot-partition");
-  const { page } = visitor;
-  await visitor.press("Continue", "Leave the lesson", "Last writer wins");
-  const next = page.locator(".lesson .choices button, .lesson .primary").first();
-  while ((await next.innerText()) !== "Next lesson") {
-    await next.click();
-    await visitor.key("+");
-  }
-  await page.goto("about:blank");
-  await visitor.open();
-  assert.deepEqual(await page.locator(".lessons button:has(.solved)").allTextContents(), ["Last writer wins✓ done"]);
-  await visitor.picture("finished-lesson");
-});
+test(
+  "a finished lesson is still marked after a reload, and one that was left is not",
+  needsBrowser,
+  async (context) => {
+    const visitor = await visit(context, "#lesson=hot-partition");
+    const { page } = visitor;
+    await visitor.press("Continue", "Leave the lesson", "Leases");
+    const next = page.locator(".lesson .choices button, .lesson .primary").first();
+    while ((await next.innerText()) !== "Next lesson") {
+      await next.click();
+      await visitor.key("+");
+    }
+    await page.goto("about:blank");
+    await visitor.open();
+    assert.deepEqual(await page.locator(".lessons button:has(.solved)").allTextContents(), ["Leases✓ done"]);
+    await visitor.picture("finished-lesson");
+  },
+);
 
 test("the lesson on a hot partition draws four partitions, each with its load", needsBrowser, async (context) => {
   const visitor = await visit(context, "#lesson=hot-partition");

@@ -105,8 +105,9 @@ async function mayReplaceWork(student: string): Promise<boolean> {
   if (Object.keys(answers).length === 0 && Object.values(explanations).join("") === "") return true;
   return confirmed({
     title: `Replace your answers with those of ${student}?`,
-    text: "The answers, drafts and explanations in this browser will be lost. " +
- "Download the hand-in file first to keep your answers.",
+    text:
+      "The answers, drafts and explanations in this browser will be lost. " +
+      "Download the hand-in file first to keep your answers.",
     action: "Replace",
   });
 }

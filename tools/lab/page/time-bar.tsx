@@ -106,7 +106,9 @@ function speedName(speed: number): string {
 
 export function handleKey(event: KeyboardEvent): void {
   const { view } = state;
-  const isElsewhere = (event.target as Element).matches("input:not([type]), input[type=number], textarea, select, dialog *");
+  const isElsewhere = (event.target as Element).matches(
+    "input:not([type]), input[type=number], textarea, select, dialog *",
+  );
   if (view === undefined || isElsewhere || event.ctrlKey || event.metaKey || event.altKey) return;
   const changeSpeed = (by: number): Command => ({
     kind: "speed",

@@ -161,6 +161,7 @@ test("the console's page Access shows denials and explains a request, over HTTPS
     ["dynamodb:ListTables", "", /^Denied/],
     ["list-tables", "aws:SourceVpce=vpce-office", /^Allowed/],
     ["list-tables", "aws:SourceVpce", /^"aws:SourceVpce" is not a context key with a value/],
+    ["list-tables", "aws:SourceVpce=", /^The context key aws:SourceVpce needs a value/],
     ["GetItem", "", /whole request/],
   ] as const) {
     await page.locator("#explain [name=operation]").fill(operation);

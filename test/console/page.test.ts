@@ -85,6 +85,27 @@ test("the console of a cluster with traffic", needsBrowser, async (context) => {
     assert.equal(await page.textContent("#cause"), cause, "the link opens the same request");
   });
 
+  await context.test("finds a request by its ID, by a beginning of it, and by a link", async () => {
+    const before = page.url();
+    const { requestId = "" } = (await client.getItem({ TableName, Key: { id: { S: "sought" } } })).$metadata;
+    const find = async (text: string): Promise<void> => {
+      await page.getByLabel("Request ID").fill(text);
+      await page.keyboard.press("Enter");
+    };
+    const isFound = () => page.waitForSelector('[aria-label="Request body"]:has-text("sought")');
+    await find("NOSUCHREQUEST");
+    await page.getByRole("alert").getByText("The request NOSUCHREQUEST was not found").waitFor();
+    await find(` ${requestId.slice(0, 20).toLowerCase()} `);
+    await isFound();
+    await page.waitForSelector("#request:focus");
+    const link = await page.getByRole("link", { name: requestId }).getAttribute("href");
+    assert.equal(link, `#requests/${requestId}`);
+    await page.goto("about:blank");
+    await page.goto(`${cluster.console}/${link}`);
+    await isFound();
+    await page.goto(before);
+  });
+
   await context.test("filters the requests", async () => {
     await assert.rejects(
       client.deleteItem({ TableName, Key: { id: { S: "none" } }, ConditionExpression: "attribute_exists(id)" }),

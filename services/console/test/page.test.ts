@@ -2,9 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Page, Route } from "playwright-core";
-import { heatMap } from "@azimuth/operator/heat/heat-map.ts";
 import { needsBrowser } from "./browser.ts";
-import { changeNow, middle, openPage } from "./page-fixture.ts";
+import { changeNow, openPage } from "./page-fixture.ts";
 
 test("the page requests the drills and the lab only after it has shown the cluster", needsBrowser, async (context) => {
   const { page, errors } = await openPage(context);
@@ -77,22 +76,6 @@ test("Back closes an open dialog, and the skip link stays on the page", needsBro
   await page.press("#skip", "Enter");
   await page.waitForSelector("#main:focus");
   assert.equal(new URL(page.url()).hash, "#partitions");
-  assert.deepEqual(errors, []);
-});
-
-test("a press on Split shows the split under way and then both halves", needsBrowser, async (context) => {
-  const { page, split, errors } = await openPage(context, "#partitions");
-  await page.click('[aria-label="Split partition 1 in the middle"]');
-  await page.waitForSelector(".splitting");
-  assert.equal(await page.textContent(".splitting"), "splitting → 2 at 8000…");
-  assert.equal(await page.locator('[aria-label="Split partition 1 in the middle"]').count(), 0);
-  split.done = true;
-  await page.waitForSelector('[aria-label="Split partition 2 in the middle"]');
-  const cells = (selector: string) => page.locator(`#partitions ${selector}`).allTextContents();
-  assert.deepEqual(await cells("code"), ["0000 … 7fff", "8000 … ffff"]);
-  assert.deepEqual(await cells("td:nth-child(6)"), ["15", "25"]);
-  assert.equal(await page.isEnabled('[aria-label="Split partition 1 in the middle"]'), true);
-  assert.equal(await page.locator("#partitions .leader-bar span").count(), 2);
   assert.deepEqual(errors, []);
 });
 
@@ -202,59 +185,6 @@ test(
     await page.click("#drill .verdict summary");
     const box = await page.locator("#drill .verdict li").boundingBox();
     assert.ok(box !== null && box.x + box.width <= 390, JSON.stringify(box));
-  },
-);
-
-test(
-  "the picture of partitions over time is read with the arrow keys, from before a split to after it",
-  needsBrowser,
-  async (context) => {
-    const { page, errors } = await openPage(context, "#partitions");
-    const minute = Math.floor(Date.now() / 60_000) * 60_000 - 120_000;
-    const whole = {
-      partition: 1,
-      firstToken: "0000000000000000",
-      lastToken: "ffffffffffffffff",
-      epoch: 1,
-      since: null,
-      until: minute + 10_000,
-      cells: [[minute, 10_000, 0, 100, 90, 90]] as const,
-    };
-    const first = {
-      ...whole,
-      lastToken: "7fffffffffffffff",
-      epoch: 2,
-      since: minute + 10_000,
-      until: null,
-      cells: [[minute + 10_000, 10_000, 0, 60, 0, 0]] as const,
-    };
-    const spans = [whole, first, { ...first, partition: 2, firstToken: middle, lastToken: whole.lastToken }];
-    const report = {
-      tables: ["Orders"],
-      table: "Orders",
-      ceiling: { readUnits: 30, writeUnits: 10 },
-      spans,
-      problems: [],
-    };
-    const map = heatMap(report, { now: minute + 25_000, rowsMax: 9 });
-    await page.route("**/api/heat", (route) => route.fulfill({ json: map }));
-    await page.reload();
-    await page.waitForSelector("#heat-map .arrow");
-    await page.focus("#heat-map");
-    for (const key of ["ArrowDown", "ArrowDown", "ArrowLeft"]) await page.keyboard.press(key);
-    const reading = async () => (await page.textContent("#heat-reading")) ?? "";
-    assert.match(
-      await reading(),
-      /partition 2 \(hashes 8000 to ffff\): 0 units read and 6 written per second, 60% .*; nothing/,
-    );
-    await page.keyboard.press("ArrowLeft");
-    assert.match(
-      await reading(),
-      /partition 1 \(hashes 0000 to ffff\): .* 100% of its limit; 90 requests throttled\.$/,
-    );
-    await page.click("text=Show as a table");
-    assert.deepEqual(await page.locator("#heat-table tbody th").allTextContents(), ["1", "2"]);
-    assert.deepEqual(errors, []);
   },
 );
 

@@ -94,7 +94,7 @@ test("with 2,500 tables the page stays short, and Back returns to the filtered l
   await page.route("**/api/capacity", (route) => route.fulfill({ json: capacityOf(names) }));
   await page.click("#to-partitions");
   await page.waitForSelector('#partition-pages :text-is("1 to 8 of 2,500")');
-  await page.waitForSelector('#capacity .total :text-is("All 2,500")');
+  await page.waitForSelector('#capacity :text("the 100 busiest of 2,500")');
   assert.equal(await page.locator("#capacity tbody tr").count(), 101);
   assert.ok((await page.evaluate<number>("document.documentElement.scrollHeight")) < 1_400);
   await page.fill("#filter", "table349");
@@ -119,7 +119,7 @@ test("Capacity shows the cost of each table, and says when it cannot be read", n
   await page.waitForSelector("#capacity table");
   // A million reads and writes cost $0.75. A month has 730 such hours, or 15 units of each kind for 730 hours.
   assert.deepEqual(await page.locator("#capacity tbody tr").allInnerTexts(), [
-    "All 2\t20\t20\t$1.50\t$1095.00\t$17.08",
+    "Total\t20\t20\t$1.50\t$1095.00\t$17.08",
     "Orders\t10\t10\t$0.75\t$547.50\t$8.54",
     "Users\t10\t10\t$0.75\t$547.50\t$8.54",
   ]);

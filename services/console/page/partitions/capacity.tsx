@@ -75,7 +75,7 @@ function Usage({ report, picture }: { readonly report: CapacityReport; readonly 
           <tbody>
             {rows.length > 1 && (
               <tr class="total">
-                <th scope="row">All {rows.length.toLocaleString("en")}</th>
+                <th scope="row">Total</th>
                 {columns.map(({ key, text }) => (
                   <td key={key} class="number">
                     {text(rows.reduce((sum, row) => sum + row[key], 0))}
@@ -97,7 +97,7 @@ function Usage({ report, picture }: { readonly report: CapacityReport; readonly 
         </table>
       </div>
       <p class="quiet">
-        {rows.length > rowsMax && `The list has the ${rowsMax} busiest. `}
+        {rows.length > rowsMax && `The list has the ${rowsMax} busiest of ${rows.length.toLocaleString("en")}. `}
         The costs are US dollars on DynamoDB in {prices.region}, at the Standard class's prices of {prices.date}. A
         month extrapolates the last hour and includes storage. <code>azimuth cost</code> has every table, in both
         classes.

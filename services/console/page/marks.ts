@@ -16,6 +16,7 @@ export const icons = {
   cut: "M3 6a3 3 0 1 0 6 0a3 3 0 1 0-6 0M3 18a3 3 0 1 0 6 0a3 3 0 1 0-6 0M8.2 8.2L21 20M8.2 15.8L21 4",
   waiting: "M3 12a9 9 0 1 0 18 0a9 9 0 1 0-18 0M12 7v5l3 2",
   warning: "M12 3L2 20h20zM12 10v4M12 17v.1",
+  lock: "M5 11h14v10H5zM8 11V7a4 4 0 0 1 8 0v4",
   fault: "M13 2L4 14h7l-1 8 9-12h-7z",
 };
 

@@ -1,5 +1,6 @@
 // The picture of the cluster: three zones, each with its clients and router above and its nodes below, and the network
 // between them. A node shows its replicas, and the items of the one whose logs are shown.
+import { Icon } from "@azimuth/console/page/components/icon.tsx";
 import { markOf } from "@azimuth/console/page/marks.ts";
 import { defaultZones as zones } from "@azimuth/model/topology.ts";
 import type { View } from "../src/player/player.ts";
@@ -8,7 +9,6 @@ import { processesIn, type LabProcess } from "../src/run/processes.ts";
 import { labRegions } from "../src/run/regions.ts";
 import { offStateOf } from "../src/view/picture.ts";
 import { groupName } from "../src/view/words.ts";
-import { Icon } from "./icon.tsx";
 import { Legend, Network } from "./network.tsx";
 import { hasOnePartition, highlight, isGroupShown, isGuided, isShown } from "./reveal.ts";
 import { select } from "./store.ts";

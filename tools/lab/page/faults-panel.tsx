@@ -1,4 +1,5 @@
 // The panel that injects and heals faults. Its form is built from the fault catalog.
+import { FaultField, parametersOf } from "@azimuth/console/page/components/fault-field.tsx";
 import { catalogEntries, type CatalogEntry } from "@azimuth/faults/catalog.ts";
 import type { Parameter } from "@azimuth/faults/fault-definition.ts";
 import { describeFault, standardNameOf } from "@azimuth/faults/fault-names.ts";
@@ -16,33 +17,24 @@ import { act, change } from "./store.ts";
 
 export function FaultsPanel({ view }: { view: View }) {
   const [kind, setKind] = useState("kill");
-  const { eligible, description, parameters } = findCatalogEntry(kind) as CatalogEntry;
-  const fields = Object.entries(parameters);
+  const entry = findCatalogEntry(kind) as CatalogEntry;
+  const { eligible, description, parameters } = entry;
   const inject = (typed: Typed): void => {
-    const given = fields
-      .filter(([name]) => typed(name) !== "")
-      .map(([name, parameter]) => [
-        name,
-        "min" in parameter ? Number(typed(name)) : parameter.type === "boolean" ? true : typed(name),
-      ]);
     const forMs = 1000 * Number(typed("for"));
     if (!(forMs >= 0 && forMs <= runMsMax)) {
       return change({ notice: `The duration must be a number of seconds from 0 to ${runMsMax / 1000}.` });
     }
-    const parsed = parseFault({ kind, ...Object.fromEntries(given), ...(typed("for") === "" ? {} : { forMs }) });
+    const parsed = parseFault({ kind, ...parametersOf(entry, typed), ...(typed("for") === "" ? {} : { forMs }) });
     if (parsed.kind === "valid") return act({ kind: "fault", fault: parsed.spec });
     change({ notice: parsed.message.replaceAll(/(?<=")\w+(?=")/g, (name) => parameters[name]?.label ?? name) });
   };
-  const optionsOf = (parameter: Parameter) => {
-    if (parameter.type === "choice") return parameter.choices.map(({ name }) => name);
-    if (parameter.type === "boolean") return [["", "no"] as const, "yes"];
-    if (parameter.type !== "target") return undefined;
+  const targetsOf = ({ required }: Parameter) => {
     const processes = processesOf(view.settings.nodes).filter(
       (process) => eligible === "any" || eligible.some((one) => one.endsWith(process.kind)),
     );
-    const first = parameter.required ? `leader of ${tableName}` : (["", "all"] as const);
+    const first = required ? [`leader of ${tableName}`] : [];
     const regions = view.settings.regions === undefined ? [] : labRegions;
-    return [first, ...regions, ...zones, ...processes.map((process) => process.name).toSorted()];
+    return [...first, ...regions, ...zones, ...processes.map((process) => process.name).toSorted()];
   };
   return (
     <>
@@ -54,15 +46,10 @@ export function FaultsPanel({ view }: { view: View }) {
           changed={setKind}
           options={catalogEntries.map(({ name, title }) => [name, `${title} (${name})`] as const)}
         />
-        {fields.map(([name, parameter]) => {
-          const { label, required, suggested } = parameter;
-          const options = optionsOf(parameter);
-          // The key recreates a list whose first option changes; otherwise the browser would select the second.
-          return options ? (
-            <Choice key={`${name} ${required}`} label={label} name={name} options={options} />
-          ) : (
-            <Field key={`${kind} ${name}`} label={label} name={name} initial={suggested} />
-          );
+        {Object.entries(parameters).map(([name, parameter]) => {
+          // A chosen place stays, unless the first option changes; the browser would then select the second.
+          const key = `${parameter.type === "target" ? parameter.required : kind} ${name}`;
+          return <FaultField key={key} name={name} parameter={parameter} targets={targetsOf(parameter)} />;
         })}
         <Field label="Duration (s, optional)" name="for" />
       </Form>

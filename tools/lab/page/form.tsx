@@ -1,4 +1,4 @@
-// Form components. The inputs are uncontrolled; a form reads their values when it is submitted.
+// Form components. The inputs are uncontrolled; a form reads their values when it is submitted, and validates them.
 import type { ComponentChildren } from "preact";
 import { change } from "./store.ts";
 
@@ -8,6 +8,7 @@ export type Typed = (name: string) => string;
 export function Form(parts: { verb: string; submit: (typed: Typed) => void; children: ComponentChildren }) {
   return (
     <form
+      noValidate
       onSubmit={(event) => {
         event.preventDefault();
         const data = new FormData(event.currentTarget);

@@ -1,11 +1,11 @@
 // The card of the current lesson: its step, its text with the definitions of new terms, its question, and the feedback
 // on the user's guess.
+import { Icon } from "@azimuth/console/page/components/icon.tsx";
 import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 import type { Lesson } from "../src/lessons/lesson.ts";
 import { newTerms } from "../src/lessons/terms.ts";
 import type { View } from "../src/player/player.ts";
 import { markFinished } from "./finished-lessons.ts";
-import { Icon } from "./icon.tsx";
 import { openLesson } from "./lessons-panel.tsx";
 import { targetsOf } from "./reveal.ts";
 import { startNewRun } from "./set-up-panel.tsx";

@@ -1,11 +1,11 @@
 // The tails of one partition's logs: one row for each replica, with the same index in the same column. The first column
 // stands for all earlier entries. In a lesson those include the entries from setting up the cluster.
+import { Icon } from "@azimuth/console/page/components/icon.tsx";
 import { useRef } from "preact/hooks";
 import { countText } from "@azimuth/foundation/text/words.ts";
 import type { View } from "../src/player/player.ts";
 import { offStateOf, type Replica } from "../src/view/picture.ts";
 import { groupName } from "../src/view/words.ts";
-import { Icon } from "./icon.tsx";
 import { hasOnePartition, highlight, isGuided, isShown, targetsOf } from "./reveal.ts";
 import { select } from "./store.ts";
 import { useSize } from "./use-size.ts";

@@ -1,8 +1,8 @@
 // The links between processes, with their faults and the messages on them, and the legend of the cluster's picture.
+import { Icon } from "@azimuth/console/page/components/icon.tsx";
 import type { View } from "../src/player/player.ts";
 import { linksOf, processesIn, type LabProcess } from "../src/run/processes.ts";
 import { faultsOnLink } from "../src/view/picture.ts";
-import { Icon } from "./icon.tsx";
 import { Messages } from "./messages.tsx";
 import { isShown } from "./reveal.ts";
 import { change, select, state, sendCommand } from "./store.ts";

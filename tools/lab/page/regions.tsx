@@ -1,4 +1,5 @@
 // The picture of the regions: each with its clients and its copy of the global tables, and the links between them.
+import { Icon } from "@azimuth/console/page/components/icon.tsx";
 import { isNetworkFault, isReplicationFault } from "@azimuth/faults/fault-names.ts";
 import { exactSecondsText } from "@azimuth/foundation/text/durations.ts";
 import { defaultRoundTrips } from "@azimuth/regions/round-trips.ts";
@@ -7,7 +8,6 @@ import { labRegions, regionAt, strongTableName } from "../src/run/regions.ts";
 import { tableName } from "../src/run/requests.ts";
 import type { RegionValue } from "../src/view/regions.ts";
 import { Callers } from "./cluster.tsx";
-import { Icon } from "./icon.tsx";
 import { highlight, isShown } from "./reveal.ts";
 
 /** The links, with their paths and the positions of their labels in a box of 100 by 100. */

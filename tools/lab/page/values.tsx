@@ -1,8 +1,8 @@
 // The items and locks of a replica, and those of the index and the ledger when a lesson reveals them.
+import { Icon } from "@azimuth/console/page/components/icon.tsx";
 import type { View } from "../src/player/player.ts";
 import type { PartitionState } from "../src/recording/recording.ts";
 import type { Values } from "../src/view/values.ts";
-import { Icon } from "./icon.tsx";
 import { highlight, isLedger } from "./reveal.ts";
 
 export function ValueList({ values: { recent, more }, label }: { values: Values; label: string }) {

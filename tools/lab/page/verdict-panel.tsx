@@ -1,5 +1,6 @@
 // The checkers' verdict with its counterexample, and the quiz on a cluster with a secret bug.
-import { useRef, useState } from "preact/hooks";
+import { Dialog } from "@azimuth/console/page/components/dialog.tsx";
+import { useState } from "preact/hooks";
 import { exactSecondsText } from "@azimuth/foundation/text/durations.ts";
 import { bugs, type Bug } from "../src/bugs/bugs.ts";
 import type { View } from "../src/player/player.ts";
@@ -33,7 +34,7 @@ export function VerdictPanel({ view: { runVerdict, settings, lesson } }: { view:
 }
 
 function Verdict({ runVerdict: { verdict, at, sentences, proof, isEmpty } }: { runVerdict: RunVerdict }) {
-  const dialog = useRef<HTMLDialogElement>(null);
+  const [isOpen, setOpen] = useState(false);
   return (
     <div class={`verdict ${isEmpty ? "unknown" : verdict}`}>
       <b>
@@ -44,12 +45,13 @@ function Verdict({ runVerdict: { verdict, at, sentences, proof, isEmpty } }: { r
       ))}
       {proof && (
         <div class="buttons">
-          <button onClick={() => dialog.current?.showModal()}>Show the counterexample</button>
+          <button onClick={() => setOpen(true)}>Show the counterexample</button>
           <button onClick={() => sendCommand({ kind: "seek", at: proof.at })}>Go to that time</button>
-          <dialog ref={dialog} aria-label="The smallest counterexample">
-            <img src={`data:image/svg+xml,${encodeURIComponent(proof.svg)}`} alt={proof.text} />
-            <button onClick={() => dialog.current?.close()}>Close</button>
-          </dialog>
+          {isOpen && (
+            <Dialog title="The smallest counterexample" onClose={() => setOpen(false)}>
+              <img src={`data:image/svg+xml,${encodeURIComponent(proof.svg)}`} alt={proof.text} />
+            </Dialog>
+          )}
         </div>
       )}
     </div>

@@ -192,15 +192,19 @@ export class TrafficLine {
     Object.assign(this.after, after);
   }
 
-  /** Sums the requests that ended in the seconds of a period, apart from the successes before its start. */
+  /** Sums the requests that ended in the seconds of a period, apart from the successes before and after it. */
   sum(from: number, to: number): TrafficSum {
     const sum = { answered: 0, failed: 0, retries: 0, longestMs: null as number | null };
     for (let number = Math.floor(from / secondMs); number * secondMs <= to; number++) {
       const { answered, failed, retries, longestMs } = this.#describe(number);
-      const byMs = this.#seconds.get(number)?.answeredByMs ?? [];
-      const earlier = [...byMs.slice(0, Math.max(0, from - number * secondMs))].reduce((all, one) => all + one, 0);
-      if (answered - earlier + failed + retries === 0) continue;
-      sum.answered += answered - earlier;
+      const within = this.#seconds
+        .get(number)
+        ?.answeredByMs?.subarray(Math.max(0, from - number * secondMs), to - number * secondMs + 1)
+        .reduce((all, one) => all + one, 0);
+      const isWhole = from <= number * secondMs && to >= (number + 1) * secondMs - 1;
+      const counted = isWhole ? answered : (within ?? answered);
+      if (counted + failed + retries === 0) continue;
+      sum.answered += counted;
       sum.failed += failed;
       sum.retries += retries;
       if (longestMs !== null) sum.longestMs = Math.max(sum.longestMs ?? 0, longestMs);

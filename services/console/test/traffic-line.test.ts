@@ -37,12 +37,12 @@ test("a failed attempt counts as failed when no other follows for seconds, and a
     records("a", 10_000, request(1, 9_100), request(2, 9_200, { status: 500, error: "InternalServerError" })),
     10_000,
   );
-  assert.deepEqual(line.sum(9_000, 9_000), { answered: 1, failed: 0, retries: 0, longestMs: 10 });
+  assert.deepEqual(line.sum(9_000, 9_999), { answered: 1, failed: 0, retries: 0, longestMs: 10 });
   line.take(records("a", 14_300), 14_300);
-  assert.deepEqual(line.sum(9_000, 9_000), { answered: 1, failed: 1, retries: 0, longestMs: 10 });
+  assert.deepEqual(line.sum(9_000, 9_999), { answered: 1, failed: 1, retries: 0, longestMs: 10 });
   line.take(records("a", 14_400, request(3, 10_190, { invocation: "call-2", attempt: 2 })), 14_400);
-  assert.deepEqual(line.sum(9_000, 9_000), { answered: 1, failed: 0, retries: 1, longestMs: 10 });
-  assert.deepEqual(line.sum(10_000, 10_000), { answered: 1, failed: 0, retries: 0, longestMs: 1_000 });
+  assert.deepEqual(line.sum(9_000, 9_999), { answered: 1, failed: 0, retries: 1, longestMs: 10 });
+  assert.deepEqual(line.sum(10_000, 10_999), { answered: 1, failed: 0, retries: 0, longestMs: 1_000 });
   const seconds = line.seconds(11_000);
   assert.equal(seconds.length, secondsShown);
   assert.deepEqual(
@@ -67,14 +67,14 @@ test("client errors count as responses, and requests of the console and the chec
     ),
     5_000,
   );
-  assert.deepEqual(line.sum(4_000, 4_000), { answered: 1, failed: 0, retries: 0, longestMs: 10 });
+  assert.deepEqual(line.sum(4_000, 4_999), { answered: 1, failed: 0, retries: 0, longestMs: 10 });
 });
 
 test("an injected denial counts as failed at once", () => {
   const line = new TrafficLine();
   const denied = { status: 400, error: "AccessDeniedException", disturbance: "AccessDeniedException" };
   line.take(records("a", 5_000, request(1, 4_000, denied)), 5_000);
-  assert.deepEqual(line.sum(4_000, 4_000), { answered: 0, failed: 1, retries: 0, longestMs: 10 });
+  assert.deepEqual(line.sum(4_000, 4_999), { answered: 0, failed: 1, retries: 0, longestMs: 10 });
 });
 
 test("a restarted router is read from its first request, and its clock offset is corrected", () => {
@@ -85,13 +85,13 @@ test("a restarted router is read from its first request, and its clock offset is
   assert.equal(line.after["router-1"], 0);
   line.take(records("b", 66_000, request(1, 65_500)), 6_000);
   assert.equal(line.after["router-1"], 1);
-  assert.equal(line.sum(5_000, 5_000).answered, 1);
+  assert.equal(line.sum(5_000, 5_999).answered, 1);
 });
 
 test("a slow response does not distort the router's clock offset", () => {
   const line = new TrafficLine();
   line.take(records("a", 10_000, request(1, 9_900)), 11_000, 9_990);
-  assert.equal(line.sum(9_000, 9_000).answered, 1);
+  assert.equal(line.sum(9_000, 9_999).answered, 1);
 });
 
 test("the seconds with requests are kept for an hour, with their percentiles", () => {
@@ -118,7 +118,7 @@ test("an attempt whose retry another router has served is not a failed call, in 
   );
   line.take(records("a", 10_000, request(2, 9_200, { status: 500, error: "InternalServerError" })), 10_000);
   line.take(records("a", 20_000), 20_000);
-  assert.deepEqual(line.sum(9_000, 9_000), { answered: 1, failed: 0, retries: 1, longestMs: 10 });
+  assert.deepEqual(line.sum(9_000, 9_999), { answered: 1, failed: 0, retries: 1, longestMs: 10 });
 });
 
 test("failures in bursts count without a gap, and the header has the same counts as the panel of an incident", () => {
@@ -181,14 +181,15 @@ test("the recent failures are named by all of their errors, and a load's recorde
   });
   for (const number of [3, 4]) line.takeUnanswered({ ...request(number, 5_000), attempts: [] });
   line.take(records("a", 20_000), 20_000);
-  assert.equal(line.sum(5_000, 5_000).failed, 2);
+  assert.equal(line.sum(5_000, 5_999).failed, 2);
 });
 
-test("the sum from a fault's start omits the calls that succeeded earlier in the same second", () => {
+test("the sum of a period omits the calls that succeeded before or after it in the same second", () => {
   const line = new TrafficLine();
   const successes = [{ userAgent: "app", agesMs: [700], durationsUs: [1_000] }];
   line.take({ ...records("a", 10_000, request(1, 9_100), request(2, 9_499)), successes }, 10_000);
   assert.deepEqual(line.sum(9_500, 12_500), { answered: 0, failed: 0, retries: 0, longestMs: null });
   line.take(records("a", 11_000, request(3, 9_500), request(4, 10_100)), 11_000);
   assert.equal(line.sum(9_500, 12_500).answered, 2);
+  assert.equal(line.sum(9_500, 10_099).answered, 1);
 });

@@ -14,15 +14,14 @@ export function ActiveFaults({
 }) {
   const { faults, at, isMystery } = picture;
   const outside = picture.outsideFaults.filter(({ ended }) => ended === null);
-  const count = faults.length + outside.length;
   return (
     <>
       <div id="faults-head" class="card-head">
-        <h2>Active faults{count > 1 && ` (${count})`}</h2>
+        <h2>Active faults</h2>
         {children}
       </div>
       <div id="faults">
-        {count === 0 ? (
+        {faults.length + outside.length === 0 ? (
           <p class="quiet">{isMystery ? "The faults of the incident are hidden." : "No faults are active."}</p>
         ) : (
           <ul class="faults">

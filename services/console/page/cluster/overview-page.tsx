@@ -43,46 +43,48 @@ export function OverviewPage({ picture }: PageProps) {
     </div>
   );
   return (
-    <div id="overview-page" class={hasService ? "view has-service" : isLow ? "view is-low" : "view"}>
-      {region && <Regions picture={picture} selected={region.name} onSelect={select} onOpen={open} />}
-      <section id="diagram-card" class="card diagram-card" aria-labelledby="diagram-title">
-        <h2 id="diagram-title" class={region ? "" : "unseen"}>
-          {region ? `Zones of ${region.name}` : "Diagram of the cluster"}
-        </h2>
-        <Diagram picture={shown} onOpen={open} hasRegions={region !== undefined}>
-          {!isBeside && faultButtons}
-        </Diagram>
-      </section>
-      {opened && <TargetDialog key={opened.target} picture={picture} target={opened.target} onClose={close} />}
-      <div class="first">
-        <section id="traffic" class="card" aria-label="Application traffic">
-          {!isBeside && drill}
-          <Timeline
-            id="timeline"
-            picture={picture}
-            onSelect={(period) => navigate(linkTo("requests", "", { ...period }))}
-          />
+    <>
+      <div id="overview-page" class={hasService ? "view has-service" : isLow ? "view is-low" : "view"}>
+        {region && <Regions picture={picture} selected={region.name} onSelect={select} onOpen={open} />}
+        <section id="diagram-card" class="card diagram-card" aria-labelledby="diagram-title">
+          <h2 id="diagram-title" class={region ? "" : "unseen"}>
+            {region ? `Zones of ${region.name}` : "Diagram of the cluster"}
+          </h2>
+          <Diagram picture={shown} onOpen={open} hasRegions={region !== undefined}>
+            {!isBeside && faultButtons}
+          </Diagram>
         </section>
-        <section id="happened" class="card happened" aria-labelledby="events-title">
-          {isBeside && drill}
-          <ActiveFaults picture={picture}>{isBeside && faultButtons}</ActiveFaults>
-          <h2 id="events-title">Events</h2>
-          <div class="events" role="log" tabIndex={0} aria-labelledby="events-title">
-            <EventList events={picture.events} />
-          </div>
-        </section>
+        <div class="first">
+          <section id="traffic" class="card" aria-label="Application traffic">
+            {!isBeside && drill}
+            <Timeline
+              id="timeline"
+              picture={picture}
+              onSelect={(period) => navigate(linkTo("requests", "", { ...period }))}
+            />
+          </section>
+          <section id="happened" class="card happened" aria-labelledby="events-title">
+            {isBeside && drill}
+            <ActiveFaults picture={picture}>{isBeside && faultButtons}</ActiveFaults>
+            <h2 id="events-title">Events</h2>
+            <div class="events" role="log" tabIndex={0} aria-labelledby="events-title">
+              <EventList events={picture.events} />
+            </div>
+          </section>
+        </div>
+        {shown.others.length > 0 && (
+          <section id="others" aria-labelledby="processes-title">
+            <h2 id="processes-title">Other processes</h2>
+            <div id="processes">
+              {shown.others.map((one) => (
+                <ProcessBox key={one.name} process={one} picture={shown} onOpen={open} />
+              ))}
+            </div>
+          </section>
+        )}
       </div>
-      {shown.others.length > 0 && (
-        <section id="others" aria-labelledby="processes-title">
-          <h2 id="processes-title">Other processes</h2>
-          <div id="processes">
-            {shown.others.map((one) => (
-              <ProcessBox key={one.name} process={one} picture={shown} onOpen={open} />
-            ))}
-          </div>
-        </section>
-      )}
-    </div>
+      {opened && <TargetDialog key={opened.target} picture={picture} target={opened.target} onClose={close} />}
+    </>
   );
 }
 

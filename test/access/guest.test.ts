@@ -9,7 +9,7 @@ import { after, test } from "node:test";
 import { promisify } from "node:util";
 import { DynamoDB } from "@aws-sdk/client-dynamodb";
 import { addressesText, machineAddresses, sharingText } from "@azimuth/cli/cluster/shared-addresses.ts";
-import { routesByGuestAccess } from "@azimuth/console/sharing/guest-routes.ts";
+import { routes } from "@azimuth/console/api/routes.ts";
 import { root } from "@azimuth/local-cluster/installation.ts";
 import { stopLocalCluster } from "@azimuth/local-cluster/local-cluster.ts";
 import { readCredentials, readLocalCluster } from "@azimuth/local-cluster/local-files.ts";
@@ -55,6 +55,19 @@ async function operate(path: string, body: object = {}) {
   const { status, text } = await call(operator, `POST /api/${path}`, body);
   assert.equal(status, 200, text);
   return JSON.parse(text);
+}
+
+/** The members that a guest does not get, and the objects whose members are data. */
+const withheld = /\.(keys\..*|firstKey|guestSentence)$/;
+const dictionaries = /\.(runbook\b.*|labels|throttled|over|waiting)\.added$/;
+
+/** Returns the path of every member at any depth, such as ".nodes.name". */
+function pathsOf(value: unknown, path = ""): readonly string[] {
+  if (typeof value !== "object" || value === null) return [path];
+  const paths = Object.entries(value).flatMap(([name, each]) =>
+    pathsOf(each, Array.isArray(value) ? path : `${path}.${name}`),
+  );
+  return [...new Set([path, ...paths])];
 }
 
 test("the start prints the machine's addresses and the guest login, and the status names the visitor's host", async () => {
@@ -144,12 +157,23 @@ test("no route gives a guest a key, an item or the root key", async () => {
   await eventually(async () =>
     assert.match((await call(operator, "POST /api/events")).text, /second half is partition \d+, from/),
   );
-  for (const route of Object.values(routesByGuestAccess)
-    .flat()
-    .filter((each) => !each.includes("/lab"))) {
+  for (const route of Object.keys(routes).filter((each) => !each.includes("/lab"))) {
     const { text } = await call(guest, route, bodyOf(route));
     assert.doesNotMatch(text, secret, route);
     assert.ok(!text.includes(readCredentials(directory)!.secretAccessKey), route);
+  }
+  for (const [route, row] of Object.entries(routes)) {
+    if (row.guest === undefined || !row.isQuery || !/ \/api\/(?!fault-kinds|.*\*)/.test(route)) continue;
+    const project = row.guest as (body: unknown) => unknown;
+    const { text } = await call(operator, route, bodyOf(route));
+    const shown = pathsOf(project(JSON.parse(text)));
+    const missing = pathsOf(JSON.parse(text)).filter((path) => !shown.includes(path) && !withheld.test(path));
+    assert.deepEqual(missing, [], `${route} has members that its type lacks`);
+    const planted = JSON.parse(text, (_, value) =>
+      value?.constructor === Object ? { ...value, added: "canary" } : value,
+    );
+    const leaks = pathsOf(project(planted)).filter((path) => path.endsWith(".added") && !dictionaries.test(path));
+    assert.deepEqual(leaks, [], route);
   }
   assert.equal((await call(guest, "POST /api/locate", { table: TableName, key: "a", sortKey: ["b"] })).status, 403);
   assert.equal(

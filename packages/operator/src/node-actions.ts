@@ -1,6 +1,5 @@
 // Asks the cluster to drain a node, to put it back into service or to remove it, and lists how many replicas each node
 // has. services/storage-node describes these routes.
-import type { NodeState } from "@azimuth/cluster/map/cluster-map.ts";
 import { firstHealthy } from "./first-healthy.ts";
 import { failure, relayed, type FetchJson, type Reply } from "./http.ts";
 import type { Member } from "./members.ts";
@@ -18,6 +17,9 @@ export interface NodeActionBody {
   /** Whether a drain or a removal takes unsafe steps. */
   readonly force?: boolean | undefined;
 }
+
+/** The state of a node in the cluster map. */
+type NodeState = "up" | "down" | "draining";
 
 export interface NodeActionReply {
   readonly name: string;

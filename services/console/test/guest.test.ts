@@ -1,4 +1,4 @@
-// Tests the guest login on every route of a console without a cluster, and the removal of keys from responses.
+// Tests the guest login on every route of a console without a cluster, and the projections of responses.
 // test/access/guest.test.ts searches the responses of a real cluster for keys.
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -14,21 +14,35 @@ import type { ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import { loginHeaders } from "@azimuth/operator/http.ts";
 import { createFetchJson } from "@azimuth/operator/http-client.ts";
 import { startHttpServer } from "@azimuth/operator/http-server.ts";
+import { parseMembers } from "@azimuth/operator/members.ts";
 import { hangMs } from "../../../test/wait.ts";
 import { parseConsoleArguments } from "../src/arguments.ts";
+import type { ClusterNow } from "../src/cluster-watch.ts";
 import { createConsole } from "../src/console.ts";
-import { EventLog } from "../src/event-log.ts";
+import { EventLog, type LoggedEvent } from "../src/event-log.ts";
 import type { IncidentManager } from "../src/incident/incident-manager.ts";
 import { incidentHandlers } from "../src/incident/incident-handlers.ts";
-import { routesByGuestAccess } from "../src/sharing/guest-routes.ts";
+import { guestStatus } from "../src/sharing/guest-status.ts";
+import { guestEvent, guestNow } from "../src/sharing/guest-timeline.ts";
+import { hidden, only, type Projection } from "../src/sharing/projection.ts";
 import { withReachableEndpoints } from "../src/sharing/reachable-endpoints.ts";
-import { withoutKeys } from "../src/sharing/without-keys.ts";
 
 const guestRequest = { method: "GET", path: "", headers: {}, body: undefined, isGuest: true };
 const emptyStatus = { at: 5_000, nodes: [], routers: [], others: [], partitions: [] } as unknown as ClusterStatus;
 const traffic = () => ({ answered: 1, failed: 0, retries: 0, longestMs: 1 });
+/** The routes of the guest login. It is listed here too, so that no route is opened to guests by accident. */
+const permitted = [
+  ..."/ /* /lab /lab/* /health /metrics /metrics/all".split(" ").map((path) => `GET ${path}`),
+  ...[
+    "now status history signals service nodes drills faults fault-kinds outside-faults operations operations/latest",
+    "capacity capacity/processes incident incident/debriefs incident/debriefs/*",
+  ].flatMap((paths) => paths.split(" ").map((path) => `GET /api/${path}`)),
+  ..."events heat locate incident/declare incident/hint incident/answer incident/withdraw"
+    .split(" ")
+    .map((path) => `POST /api/${path}`),
+];
 
-test("every route is classified once, and the guest login is served or refused accordingly", async (context) => {
+test("the guest login is served on its routes, and refused on every other", async (context) => {
   const sent: string[] = [];
   const handler = createConsole(
     {
@@ -42,12 +56,6 @@ test("every route is classified once, and the guest login is served or refused a
     },
     { cluster: "c", nodes: [], routers: [], agents: ["agent:1"], timeoutMs: 1, actionTimeoutMs: 1 },
   );
-  assert.deepEqual(
-    handler.routes.toSorted(),
-    Object.values(routesByGuestAccess).flat().toSorted(),
-    "classify each route in src/sharing/guest-routes.ts",
-  );
-
   const server = await startHttpServer({
     listen: "127.0.0.1:0",
     port: "console",
@@ -65,19 +73,76 @@ test("every route is classified once, and the guest login is served or refused a
     assert.ok(reply.kind === "reply", route);
     return reply;
   };
-  const { open, filtered, confidential, changing } = routesByGuestAccess;
-  for (const route of [...confidential, ...changing]) {
+  for (const route of handler.routes.filter((each) => !permitted.includes(each))) {
     const { status, body } = await call(route, "guest:class");
     assert.equal(status, 403, route);
     assert.match((body as { error: string }).error, /^The guest login cannot use .*, because it (changes|can show)/);
   }
+  assert.equal((await handler({ ...guestRequest, method: "HEAD", path: "/api/drills/report/a" })).status, 403);
   assert.equal(sent.length, 0, "a refused request reaches no process");
-  for (const route of [...open, ...filtered]) {
+  for (const route of permitted) {
     assert.ok(![401, 403].includes((await call(route, "guest:class")).status), route);
     if (!/ \/(health|metrics)$/.test(route)) assert.equal((await call(route, "guest:secret")).status, 401, route);
   }
   assert.equal((await call("POST /api/kill", "ada:secret")).status, 502, "the first login's command is forwarded");
 });
+
+test("a member that is added to a response does not reach a guest until it is listed", async () => {
+  const planted = { note: "canary", details: { note: "canary" } };
+  const fault = {
+    id: "kill az-1",
+    fault: { kind: "kill", target: "az-1" },
+    processes: ["node-1"],
+    since: 1,
+    until: null,
+  };
+  const node = { name: "node-1", zone: "az-1", state: "up", copies: 1, holdsControl: true, moving: 0 };
+  const body = {
+    ...planted,
+    faults: [{ ...fault, ...planted, fault: { ...fault.fault, ...planted } }],
+    // A listed member has become an object.
+    nodes: [{ ...node, ...planted }, { name: planted }],
+  };
+  const handler = createConsole(
+    {
+      clock: new ManualClock(),
+      random: createSeededRandom("1"),
+      builtInDrills: () => [],
+      metrics: async () => "",
+      fetchJson: async () => ({ kind: "reply", status: 200, body }),
+    },
+    {
+      cluster: "c",
+      nodes: parseMembers("node-1=az-1=a:1"),
+      routers: [],
+      agents: ["b:1"],
+      timeoutMs: 1,
+      actionTimeoutMs: 1,
+    },
+  );
+  for (const [path, shown] of [
+    ["/api/faults", { faults: [fault], problems: [] }],
+    ["/api/nodes", { nodes: [node, {}] }],
+  ] as const) {
+    assert.match(JSON.stringify((await handler({ ...guestRequest, path, isGuest: false })).body), /canary/);
+    assert.deepEqual((await handler({ ...guestRequest, path })).body, shown);
+  }
+});
+
+// The type check fails if one of these mistakes compiles.
+export const mistakes: readonly Projection<{ name: string; added?: string; inner: { key: string } }>[] = [
+  only("name", { added: hidden, inner: only("", { key: () => "…" }) }),
+  // @ts-expect-error There is no decision on `added`.
+  only("name", { inner: only("key") }),
+  // @ts-expect-error There is no decision on `key`.
+  only("name added", { inner: only("") }),
+  // @ts-expect-error An object cannot be shown as a whole.
+  only("name added inner"),
+  // @ts-expect-error The page needs `name`.
+  only("added", { name: hidden, inner: only("key") }),
+  // @ts-expect-error There is no such member.
+  only("name added removed", { inner: only("key") }),
+];
 
 test("no parameter of a fault that holds a key reaches a guest, in its id, its sentence or another sentence", () => {
   const cases = catalogEntries.flatMap(({ name, parameters, example }) =>
@@ -104,8 +169,8 @@ test("no parameter of a fault that holds a key reaches a guest, in its id, its s
       [true, true],
     );
     const causes = faultImpairments([current], ["router-1"], 2);
-    const shown = withoutKeys({ faults: [current, ...log.faults], events: log.events, causes });
-    assert.doesNotMatch(JSON.stringify(shown), /canary/);
+    const shown = guestNow({ faults: [current], seenFaults: log.faults, events: log.events } as unknown as ClusterNow);
+    assert.doesNotMatch(JSON.stringify([shown, causes]), /canary/);
     assert.equal(shown.faults[0]?.sentence, sentence.replace(/a\ncanary at b…?/, "…"));
   }
 });
@@ -123,7 +188,7 @@ test("a split's key, a drill's results and a process's error output do not reach
     },
     0,
   );
-  assert.deepEqual(withoutKeys({ ...split, region: "us-west-2", sentence: "At canary, T split" }), {
+  assert.deepEqual(guestEvent({ ...split, region: "us-west-2", sentence: "At canary, T split" } as LoggedEvent), {
     ...split,
     region: "us-west-2",
     token: "0123456789abcdef…",
@@ -131,20 +196,19 @@ test("a split's key, a drill's results and a process's error output do not reach
     sentence: "us-west-2: Partition 1 of T split because an operator requested it; its second half is partition 2",
   });
   assert.deepEqual(
-    withoutKeys({
+    guestNow({
       drill: { findings: ["canary"] },
-      splitting: { child: 2, at: "0123456789abcdef63" },
-      lastToken: null,
-    }),
-    { drill: null, splitting: { child: 2, at: "0123456789abcdef…" }, lastToken: null },
+      status: { partitions: [{ splitting: { child: 2, at: "0123456789abcdef63" }, lastToken: null }] },
+    } as unknown as ClusterNow),
+    { drill: null, status: { partitions: [{ splitting: { child: 2, at: "0123456789abcdef…" }, lastToken: null }] } },
   );
   const log = new EventLog();
   const nodes = [{ name: "node-1", state: "exited", problem: "said canary, and exited" }];
   for (const status of [emptyStatus, { ...emptyStatus, nodes } as unknown as ClusterStatus])
     log.observe({ status, faults: [], traffic });
   assert.match(log.events[0]!.sentence, /canary/);
-  assert.equal(withoutKeys(log.events)[0]?.sentence, "node-1 exited unexpectedly");
-  assert.equal(withoutKeys(nodes)[0]?.problem, "exited unexpectedly");
+  assert.equal(guestEvent(log.events[0]!).sentence, "node-1 exited unexpectedly");
+  assert.equal(guestStatus({ nodes } as unknown as ClusterStatus).nodes[0]?.problem, "exited unexpectedly");
 });
 
 test("saved events keep their sentences for guests, and those of an older console are hidden from guests", () => {
@@ -159,7 +223,7 @@ test("saved events keep their sentences for guests, and those of an older consol
     next.restore(JSON.parse(JSON.stringify(saved)), 2);
     last.restore(next.save(), 3);
     assert.equal(last.events[0]?.sentence, "canary");
-    assert.match(withoutKeys(last.events)[0]!.sentence, shown);
+    assert.match(guestEvent(last.events[0]!).sentence, shown);
   }
 });
 

@@ -1,7 +1,7 @@
 // Finds what a command has exposed to other users: its processes with their ports and Unix sockets in /proc, and the
 // routes in the route tables of the sources. A new port or route is therefore tried without being listed.
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
-import { routesByGuestAccess } from "@azimuth/console/sharing/guest-routes.ts";
+import { routes as consoleRoutes } from "@azimuth/console/api/routes.ts";
 import { processActions } from "@azimuth/operator/agent-commands.ts";
 import { sourceFiles } from "../../../scripts/source-files.ts";
 import type { Port } from "./visitor.ts";
@@ -47,7 +47,7 @@ export function allRoutes(): readonly string[] {
     ...[...processActions, "cut", "heal"].map((name) => `/${name}`),
   ];
   const routes = [
-    ...Object.values(routesByGuestAccess).flat(),
+    ...Object.keys(consoleRoutes),
     ...matches(/"((?:GET|POST) \/[\w/-]*)"/g),
     ...compared.flatMap((path) => [`GET ${path}`, `POST ${path}`]),
   ];

@@ -20,6 +20,23 @@ import type { SplitReply } from "@azimuth/operator/split-partition.ts";
 import type { ClusterHistory, ClusterNow } from "../cluster-watch.ts";
 import type { EventList } from "../event-log.ts";
 import type { SignalsView } from "../signals/signal-watch.ts";
+import {
+  guestCapacity,
+  guestCapacityReading,
+  guestHeat,
+  guestLocation,
+  guestService,
+  guestStatus,
+} from "../sharing/guest-status.ts";
+import {
+  guestEvent,
+  guestHistory,
+  guestNow,
+  guestOperations,
+  guestOutsideFault,
+  guestSignals,
+} from "../sharing/guest-timeline.ts";
+import { only } from "../sharing/projection.ts";
 import { action, json, query, type Empty } from "./route.ts";
 import { anyText, checkedLater, flag, integer, members, nothing, oneOf, parsedBy, satisfying } from "./schemas.ts";
 
@@ -32,30 +49,41 @@ const invalidReport = 'The body needs the "id", "change" and "state" of an opera
 
 export const clusterRoutes = {
   /** The status, faults, traffic and events from one poll, as the page shows them. */
-  "GET /api/now": query({ request: nothing, response: json<ClusterNow>() }),
-  "GET /api/status": query({ request: nothing, response: json<ClusterStatus>() }),
+  "GET /api/now": query({ request: nothing, response: json<ClusterNow>(), guest: guestNow }),
+  "GET /api/status": query({ request: nothing, response: json<ClusterStatus>(), guest: guestStatus }),
   /** The faults, the events and the last hour of traffic. */
-  "GET /api/history": query({ request: nothing, response: json<ClusterHistory>() }),
+  "GET /api/history": query({ request: nothing, response: json<ClusterHistory>(), guest: guestHistory }),
   /** The events whose id is above `after`. */
   "POST /api/events": query({
     request: members({ after: v.optional(integer(0, Number.MAX_SAFE_INTEGER, "the id of an event, or 0"), 0) }),
     response: json<EventList>(),
+    guest: only("run last discarded", { events: guestEvent }),
   }),
   /** The faults of hosts, network and endpoint that were not injected. */
-  "GET /api/outside-faults": query({ request: nothing, response: json<OutsideFaults>() }),
+  "GET /api/outside-faults": query({
+    request: nothing,
+    response: json<OutsideFaults>(),
+    guest: only("now", { faults: guestOutsideFault }),
+  }),
   /** The alerts, their runbook, and the charts of the last ten minutes. */
-  "GET /api/signals": query({ request: nothing, response: json<SignalsView>() }),
+  "GET /api/signals": query({ request: nothing, response: json<SignalsView>(), guest: guestSignals }),
   /** What tables have used, with sentences on exceeded limits. */
   "GET /api/capacity": query({
     request: nothing,
     response: json<CapacityReport & { readonly sentences: readonly string[] }>(),
+    guest: guestCapacity,
   }),
   /** The counters of each process of all regions, for a drill. */
-  "GET /api/capacity/processes": query({ request: nothing, response: json<CapacityReading>() }),
+  "GET /api/capacity/processes": query({
+    request: nothing,
+    response: json<CapacityReading>(),
+    guest: guestCapacityReading,
+  }),
   /** What partitions served over time, and their splits. */
   "POST /api/heat": query({
     request: members({ table: v.optional(anyText), minutes: v.optional(oneOf(heatMinutes)) }),
     response: json<HeatMap>(),
+    guest: guestHeat,
   }),
   /** A key's partition and replicas, and the ring. */
   "POST /api/locate": query({
@@ -66,6 +94,12 @@ export const clusterRoutes = {
       join: v.optional(anyText),
     }),
     response: json<KeyLocation>(),
+    guest: guestLocation,
+    // A binary search over sort keys would find the key at a partition's boundary.
+    refusalOfGuest: (request) =>
+      [request.sortKey ?? []].flat().length > 0
+        ? "The guest login can locate only a partition key, without a sort key."
+        : undefined,
   }),
   "POST /api/split": action({
     request: members({ partition, at: v.optional(anyText) }),
@@ -81,7 +115,11 @@ export const clusterRoutes = {
     response: json<Empty>(),
   }),
 
-  "GET /api/nodes": query({ request: nothing, response: json<{ readonly nodes: readonly NodeCopies[] }>() }),
+  "GET /api/nodes": query({
+    request: nothing,
+    response: json<{ readonly nodes: readonly NodeCopies[] }>(),
+    guest: only("", { nodes: only("name zone state copies holdsControl moving") }),
+  }),
   /** Drains a node, uses it again or removes it. `wish` is the former name of `action`. */
   "POST /api/nodes": action({
     request: v.pipe(
@@ -96,9 +134,9 @@ export const clusterRoutes = {
     request: members({ name: anyText, action: anyText }),
     response: json<{ readonly reasons: readonly string[] }>(),
   }),
-  "GET /api/operations": query({ request: nothing, response: json<SeenOperations>() }),
+  "GET /api/operations": query({ request: nothing, response: json<SeenOperations>(), guest: guestOperations }),
   /** The same after a read of the nodes' events. */
-  "GET /api/operations/latest": query({ request: nothing, response: json<SeenOperations>() }),
+  "GET /api/operations/latest": query({ request: nothing, response: json<SeenOperations>(), guest: guestOperations }),
   /** Takes a client's report on an operation of several requests. */
   "POST /api/operations": action({
     request: parsedBy<OperationReport>((body) => parseOperationReport(body) ?? invalidReport),
@@ -106,7 +144,11 @@ export const clusterRoutes = {
   }),
 
   /** The part of the status that describes the user's service. */
-  "GET /api/service": query({ request: nothing, response: json<Pick<ClusterStatus, "service">>() }),
+  "GET /api/service": query({
+    request: nothing,
+    response: json<Pick<ClusterStatus, "service">>(),
+    guest: only("", { service: guestService }),
+  }),
   /** Takes a report on the user's service. With `wantsFaults`, the response has the active faults. */
   "POST /api/service": action({
     request: checkedLater<LiveReport & { readonly wantsFaults?: boolean }>(),

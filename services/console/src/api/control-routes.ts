@@ -20,6 +20,8 @@ import type { ResetResult, SnapshotSummary } from "../control/data-manager.ts";
 import type { ProgramReply } from "../control/instance-faults.ts";
 import type { RequestList } from "../control/request-log.ts";
 import type { VerdictResponse } from "../control/verdict-response.ts";
+import { guestFaults } from "../sharing/guest-timeline.ts";
+import { unfiltered } from "../sharing/projection.ts";
 import { action, json, query, type Empty } from "./route.ts";
 import {
   anyText,
@@ -70,8 +72,12 @@ const positionByRouter = satisfying(
 );
 
 export const controlRoutes = {
-  "GET /api/fault-kinds": query({ request: nothing, response: json<{ readonly kinds: readonly CatalogEntry[] }>() }),
-  "GET /api/faults": query({ request: nothing, response: json<FaultsReply>() }),
+  "GET /api/fault-kinds": query({
+    request: nothing,
+    response: json<{ readonly kinds: readonly CatalogEntry[] }>(),
+    guest: unfiltered,
+  }),
+  "GET /api/faults": query({ request: nothing, response: json<FaultsReply>(), guest: guestFaults }),
   "GET /api/faults/ended": query({
     request: nothing,
     response: json<{

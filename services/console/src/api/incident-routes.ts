@@ -3,6 +3,8 @@ import * as v from "valibot";
 import type { ListedDebrief } from "../incident/debrief-archive.ts";
 import { incidentSeedMax } from "../incident/draw.ts";
 import type { EndedView, IncidentView } from "../incident/incident-view.ts";
+import { guestDebrief, guestIncident } from "../sharing/guest-incident.ts";
+import { only } from "../sharing/projection.ts";
 import { action, file, json, query } from "./route.ts";
 import { anyText, checkedLater, integer, members, nothing, onlyMembers, restOfPath } from "./schemas.ts";
 
@@ -11,7 +13,7 @@ const view = json<IncidentView>();
 const choice = onlyMembers({ name: checkedLater<string>(), where: v.optional(checkedLater<readonly string[]>()) });
 
 export const incidentRoutes = {
-  "GET /api/incident": query({ request: nothing, response: view }),
+  "GET /api/incident": query({ request: nothing, response: view, guest: guestIncident }),
   /** Starts a built-in incident, the one of a file, or one that is drawn. */
   "POST /api/incident": action({
     request: onlyMembers({
@@ -23,17 +25,24 @@ export const incidentRoutes = {
   }),
   /** Responds when the incident is healed. */
   "POST /api/incident/end": action({ request: members({}), response: view }),
-  "POST /api/incident/declare": action({ request: members({}), response: view }),
-  "POST /api/incident/hint": action({ request: members({}), response: view }),
-  "POST /api/incident/answer": action({ request: choice, response: view }),
-  "POST /api/incident/withdraw": action({ request: choice, response: view }),
+  "POST /api/incident/declare": action({ request: members({}), response: view, guest: guestIncident }),
+  "POST /api/incident/hint": action({ request: members({}), response: view, guest: guestIncident }),
+  "POST /api/incident/answer": action({ request: choice, response: view, guest: guestIncident }),
+  "POST /api/incident/withdraw": action({ request: choice, response: view, guest: guestIncident }),
   "POST /api/incident/mitigate": action({ request: choice, response: view }),
   /** The latest debrief as Markdown. */
   "GET /api/incident/debrief": query({ request: nothing, response: file }),
   "GET /api/incident/debriefs": query({
     request: nothing,
     response: json<{ readonly debriefs: readonly ListedDebrief[] }>(),
+    guest: only("", { debriefs: only("id began name seed grade recovery mitigation") }),
   }),
   /** The debrief of the incident with an id. ID.md is the same as Markdown. */
-  "GET /api/incident/debriefs/*": query({ request: restOfPath, response: json<EndedView>(), otherResponse: file }),
+  "GET /api/incident/debriefs/*": query({
+    request: restOfPath,
+    response: json<EndedView>(),
+    otherResponse: json<string>(),
+    // The handler writes a guest's Markdown from the same projection.
+    guest: (body) => (typeof body === "string" ? body : guestDebrief(body)),
+  }),
 };

@@ -1,5 +1,6 @@
 // The form of a row in the table of routes (routes.ts).
 import type * as v from "valibot";
+import type { Projection } from "../sharing/projection.ts";
 
 /** Stands for the type of a successful JSON response. It has no value at run time. */
 export interface Json<Body> {
@@ -12,6 +13,10 @@ export interface Row<Schema extends v.GenericSchema, Body, Other> {
   readonly response: Json<Body>;
   /** The response to a form of the request that only other clients than the page send. */
   readonly otherResponse?: Json<Other>;
+  /** What the guest login gets of the response. Without it, a guest is refused. */
+  readonly guest?: Projection<NoInfer<Body | Other>>;
+  /** Returns a sentence if a guest may use the route, but not with this request. */
+  readonly refusalOfGuest?: (request: NoInfer<v.InferOutput<Schema>>) => string | undefined;
 }
 
 export function json<Body>(): Json<Body> {

@@ -2,6 +2,7 @@
 // "GET /api/status" or "GET /lab/*". The page imports only types from here.
 import type * as v from "valibot";
 import type { HttpRequest, Reply } from "@azimuth/operator/http.ts";
+import { only, unfiltered } from "../sharing/projection.ts";
 import { accessRoutes } from "./access-routes.ts";
 import { clusterRoutes } from "./cluster-routes.ts";
 import { controlRoutes } from "./control-routes.ts";
@@ -12,15 +13,15 @@ import { nothing, restOfPath } from "./schemas.ts";
 import { tableRoutes } from "./table-routes.ts";
 
 export const routes = {
-  "GET /": query({ request: nothing, response: file }),
-  "GET /*": query({ request: restOfPath, response: file }),
+  "GET /": query({ request: nothing, response: file, guest: unfiltered }),
+  "GET /*": query({ request: restOfPath, response: file, guest: unfiltered }),
   /** The lab, a simulated cluster in the browser that has nothing to do with this one. */
-  "GET /lab": query({ request: nothing, response: file }),
-  "GET /lab/*": query({ request: restOfPath, response: file }),
-  "GET /health": query({ request: nothing, response: json<{ readonly status: "ok" }>() }),
-  "GET /metrics": query({ request: nothing, response: file }),
+  "GET /lab": query({ request: nothing, response: file, guest: unfiltered }),
+  "GET /lab/*": query({ request: restOfPath, response: file, guest: unfiltered }),
+  "GET /health": query({ request: nothing, response: json<{ readonly status: "ok" }>(), guest: only("status") }),
+  "GET /metrics": query({ request: nothing, response: file, guest: unfiltered }),
   /** The metrics of all nodes and routers, in every region. */
-  "GET /metrics/all": query({ request: nothing, response: file }),
+  "GET /metrics/all": query({ request: nothing, response: file, guest: unfiltered }),
   ...accessRoutes,
   ...clusterRoutes,
   ...controlRoutes,

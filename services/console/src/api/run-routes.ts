@@ -9,6 +9,7 @@ import type { ExperimentForm } from "../experiments/experiment-form.ts";
 import type { ExperimentsView, ExperimentText } from "../experiments/experiment-manager.ts";
 import type { OrderedRecheck, RunnerPoll, RunnerReply } from "../runner-protocol.ts";
 import type { TourView } from "../tour/tour.ts";
+import { only } from "../sharing/projection.ts";
 import { action, file, json, query, type Empty } from "./route.ts";
 import {
   anyText,
@@ -45,6 +46,7 @@ export const runRoutes = {
   "GET /api/drills": query({
     request: nothing,
     response: json<{ readonly drills: readonly BuiltInDrill[]; readonly loads: readonly string[] }>(),
+    guest: only("loads", { drills: only("name description load steps plannedMs refusal") }),
   }),
   /**
    * Starts a built-in drill (`name`), a drill file (`document`) or a manual drill (`load`, `perSecond`). Without a

@@ -1,8 +1,10 @@
 // Serves the table of routes: finds a request's route, applies the rules for guests, validates the request with the
 // route's schema, and calls the handler.
+import type * as v from "valibot";
 import { failure, type HttpHandler, type HttpReply, type HttpRequest } from "@azimuth/operator/http.ts";
+import { stringAt } from "@azimuth/operator/json-fields.ts";
 import { catchingErrors } from "../control/control-error.ts";
-import { serveGuest } from "../sharing/guest-routes.ts";
+import type { Row } from "./route.ts";
 import { routes, type Handler, type Handlers, type RouteName } from "./routes.ts";
 import { readRequest } from "./schemas.ts";
 
@@ -21,14 +23,31 @@ export function serveRoutes(handlers: Handlers): ConsoleHandler {
       : patterns.find((each) => wanted.startsWith(each.slice(0, -1)));
     if (name === undefined) return missingRoute(http);
     const rest = name.endsWith("*") ? wanted.slice(name.length - 1) : undefined;
-    const serve = () => {
-      const read = readRequest<unknown>(routes[name].request, http.method === "POST" ? http.body : rest);
-      if ("error" in read) return failure(400, read.error);
-      return catchingErrors(() => (handlers[name] as Handler<unknown, unknown>)(read.request, http));
-    };
-    return http.isGuest === true ? serveGuest(name, http, serve) : serve();
+    return serve(name, handlers[name] as Handler<unknown, unknown>, http.method === "POST" ? http.body : rest, http);
   };
   return Object.assign(handler, { routes: names });
+}
+
+async function serve(
+  name: RouteName,
+  handler: Handler<unknown, unknown>,
+  given: unknown,
+  http: HttpRequest,
+): Promise<HttpReply> {
+  const { request: schema, guest, refusalOfGuest } = routes[name] as Row<v.GenericSchema, unknown, unknown>;
+  const isGuest = http.isGuest === true;
+  if (isGuest && guest === undefined) {
+    const reason = routes[name].isQuery ? "can show keys or items" : "changes the cluster or what others see";
+    return failure(403, `The guest login cannot use ${name}, because it ${reason}.`);
+  }
+  const read = readRequest(schema, given);
+  if ("error" in read) return failure(400, read.error);
+  const refusal = isGuest ? refusalOfGuest?.(read.request) : undefined;
+  if (refusal !== undefined) return failure(403, refusal);
+  const reply = await catchingErrors(() => handler(read.request, http));
+  if (!isGuest) return reply;
+  const error = reply.status >= 400 ? stringAt(reply.body, "error") : null;
+  return { ...reply, body: error === null ? guest!(reply.body) : { error } };
 }
 
 function missingRoute({ method, path }: HttpRequest): HttpReply {

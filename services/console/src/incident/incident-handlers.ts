@@ -2,7 +2,7 @@
 import { failure, ok, relayed, type HttpReply, type HttpRequest, type Reply } from "@azimuth/operator/http.ts";
 import type { Handler, Handlers } from "../api/routes.ts";
 import { catchingErrors, ControlError } from "../control/control-error.ts";
-import { withoutKeys } from "../sharing/without-keys.ts";
+import { guestDebrief } from "../sharing/guest-incident.ts";
 import type { CauseName } from "./causes.ts";
 import { debriefMarkdown, diagnosisText } from "./debrief.ts";
 import { nextHint } from "./hints.ts";
@@ -84,7 +84,7 @@ function debriefReply(incidents: IncidentManager, file: string, { isGuest }: Htt
   const view = incidents.viewOf(id);
   if (!("debrief" in view)) return failure(404, incidents.explainMissing(id));
   if (!file.endsWith(".md")) return ok(view);
-  return markdownReply(isGuest === true ? withoutKeys(view) : view);
+  return markdownReply(isGuest === true ? guestDebrief(view) : view);
 }
 
 function markdownReply({ debrief }: EndedView): HttpReply<string> {

@@ -167,10 +167,11 @@ test("a mystery incident", needsBrowser, async (context) => {
   await context.test("is listed as not mitigated if it ends while its clients fail", async () => {
     await api("incident", {
       document: fileWith(
-        "{ fault: responses, effect: InternalServerError, percent: 30, target: router-1, for: 10min }",
+        "{ fault: responses, effect: InternalServerError, percent: 50, target: router-1, for: 10min }",
       ),
     });
-    await eventually(async () => assert.match((await api<RunningView>("incident")).clients, /, [1-9]\d* of the/));
+    // The debrief ignores the last seconds, so the failures must have lasted for some.
+    await eventually(async () => assert.match((await api<RunningView>("incident")).clients, /, [2-9]\d of the/));
     await api("incident/end", {});
     await using browser = await openBrowser();
     const page = await browser.newPage();

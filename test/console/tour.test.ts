@@ -46,7 +46,7 @@ test("the console of an empty cluster", needsBrowser, async (context) => {
     assert.equal(await page.evaluate("document.activeElement.id"), "tour-next", "the button keeps the focus");
     for (const size of [phone, laptop]) {
       await page.setViewportSize(size);
-      for (const part of ["#tour-text", "#tour-next", "#tour-caption", "#diagram"]) {
+      for (const part of ["#tour-text", "#tour-next", "#tour-caption", "#tour-player", "#diagram"]) {
         const { x, y, width, height } = (await page.locator(part).boundingBox())!;
         assert.ok(
           y >= 0 && y + height <= size.height && x + width <= size.width,
@@ -54,6 +54,7 @@ test("the console of an empty cluster", needsBrowser, async (context) => {
         );
       }
     }
+    assert.doesNotMatch(await caption(), /\b[a-z]+[A-Z_]\w|undefined|null|NaN/, "a caption has no identifier");
     await page.press("#tour-open-details", "Enter");
     assert.match(await page.innerText("#tour-commands pre"), /aws dynamodb |azimuth /);
     const details = await page.innerText("#tour-details");
@@ -150,11 +151,13 @@ test("the console of an empty cluster", needsBrowser, async (context) => {
       assert.match(await step("by throughput"), /split because .* 30 read or 10 write units/);
       assert.match(await caption(), /at \d+% of its throughput limit\./);
       assert.ok((await page.locator("#tour-ranges .bar > span").count()) >= 4);
+      await page.press("#tour-open-details", "Enter");
       assert.equal(
         (await page.textContent("#tour-picture .hash-range"))!.match(/\d+ items?, /g)?.length,
         await page.locator("#tour-picture .bar > span").count(),
         "every partition shows its size",
       );
+      await page.keyboard.press("Escape");
 
       assert.match(await step("wrong signature"), /refused .* InvalidSignatureException/);
       await page.emulateMedia({ reducedMotion: "no-preference" });

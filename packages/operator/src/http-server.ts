@@ -18,7 +18,7 @@ import type { PortTls } from "@azimuth/foundation/tls/tls-flags.ts";
 import { acceptsGzip, failure, rejectCrossSite, type HttpHandler, type HttpReply, type HttpRequest } from "./http.ts";
 import { isPasswordOf, passwordInCookie, redirectWithCookie, splitLink } from "./login-link.ts";
 
-const bodyBytesMax = 64 * 1024;
+const usualBodyBytesMax = 64 * 1024;
 /** A browser opens six connections, and a class opens the console at the same time. */
 const connectionsMax = { agent: 256, console: 1_024 } as const;
 /** A shorter body fits into one packet. */
@@ -42,6 +42,8 @@ export interface HttpServerOptions {
   /** The host names with dots that it serves to any caller. */
   readonly names?: readonly string[] | undefined;
   readonly handler: HttpHandler;
+  /** The limits of the paths whose bodies may be longer than 64 KB. They do not apply to the guest login. */
+  readonly bodyBytesMaxByPath?: ReadonlyMap<string, number>;
   /** The login that every path requires, except /health and /metrics. */
   readonly login?: Login | undefined;
   /** A second login, as NAME:PASSWORD. The handler must restrict its requests, which have `isGuest`. */
@@ -125,7 +127,8 @@ async function handle(options: HttpServerOptions, request: IncomingMessage): Pro
   }
   if (hasLink && method === "GET" && headers["accept"]?.includes("text/html"))
     return redirectWithCookie(login, localPort, path + query);
-  const text = await readBody(request);
+  const bodyBytesMax = (isGuest ? undefined : options.bodyBytesMaxByPath?.get(path)) ?? usualBodyBytesMax;
+  const text = await readBody(request, bodyBytesMax);
   if (text === undefined) return failure(413, `The body is longer than ${bodyBytesMax} bytes.`);
   let body: unknown;
   try {
@@ -144,7 +147,7 @@ async function needsLogin({ isAskedOnLoopback }: Login, path: string, socket: So
   return (await callerOf(socket)) !== "owner";
 }
 
-async function readBody(request: IncomingMessage): Promise<string | undefined> {
+async function readBody(request: IncomingMessage, bodyBytesMax: number): Promise<string | undefined> {
   const chunks: Buffer[] = [];
   let length = 0;
   for await (const chunk of request as AsyncIterable<Buffer>) {

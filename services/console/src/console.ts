@@ -23,11 +23,12 @@ import { FaultMask } from "./incident/fault-mask.ts";
 import { incidentHandlers, withIncidentRules } from "./incident/incident-handlers.ts";
 import { IncidentManager } from "./incident/incident-manager.ts";
 import { recentAttempts } from "./incident/incident-view.ts";
+import { formatItems } from "./items-file.ts";
 import { withOperationReports } from "./operations/operation-handlers.ts";
 import { EndpointWatch } from "./outside/endpoint-watch.ts";
 import { pageRoutes, type PageDeps } from "./page-routes.ts";
 import { runHandlers } from "./run-handlers.ts";
-import { sendRequest, ServiceAccess } from "./service-access.ts";
+import { ServiceAccess } from "./service-access.ts";
 import { SignalWatch } from "./signals/signal-watch.ts";
 import { Tour } from "./tour/tour.ts";
 
@@ -91,9 +92,11 @@ function serveCluster(deps: ConsoleDeps, config: ConsoleConfig, hosts: HostWatch
     "GET /health": () => ok({ status: "ok" }),
     "GET /metrics": async () => metricsReply((await deps.metrics()) + signals.expose()),
     "GET /metrics/all": async () => metricsReply((await collectMetrics(deps.fetchJson, config)) + signals.expose()),
-    "GET /api/access": async () => relayed(await access.call("DescribeAccess", {})),
-    "POST /api/access/explain": async (request) => relayed(await access.call("ExplainAccess", request)),
-    "POST /api/requests": async (body) => relayed(await sendRequest(access, body)),
+    "GET /api/access": async () => relayed(await access.read({ operation: "DescribeAccess", input: {} })),
+    "POST /api/access/explain": async (input) => relayed(await access.read({ operation: "ExplainAccess", input })),
+    "POST /api/requests": async (request) => relayed(await access.send(request)),
+    "POST /api/requests/read": async (request) => relayed(await access.read(request)),
+    "POST /api/requests/file": (request) => relayed(formatItems(request)),
     ...clusterHandlers({ ...deps, ...parts, hosts }, config),
     ...control,
     ...incidentHandlers(incidents),

@@ -17,6 +17,7 @@ import { createFetchJson } from "@azimuth/operator/http-client.ts";
 import { splitAddress, startHttpServer } from "@azimuth/operator/http-server.ts";
 import { createLineLogger } from "@azimuth/operator/line-logger.ts";
 import { createAddressBook } from "@azimuth/rpc/address-book.ts";
+import { bodyBytesMaxByPath } from "./api/table-routes.ts";
 import { parseConsoleArguments, type ConsoleArguments } from "./arguments.ts";
 import { readCpu } from "@azimuth/zonal-service/real-cpu.ts";
 import { createConsole, pageHeaders, type ConsoleConfig } from "./console.ts";
@@ -110,6 +111,7 @@ async function start(host: ConsoleHost): Promise<void> {
     guestLogin,
     certificates: publicCertificates({ certificate, folder: tls.folder, hosts }, log),
     headers: pageHeaders,
+    bodyBytesMaxByPath,
     failed: (error) => log.error("a request failed", { error: String(error) }),
     handler,
     scope,

@@ -320,7 +320,7 @@ test("a request on a table is signed and sent to a router that runs; others are 
     },
   );
   const post = (body: unknown) => handler({ method: "POST", path: "/api/requests", headers: {}, body });
-  for (const body of [{}, { operation: "DeleteTable", input: {} }, { operation: "Scan" }]) {
+  for (const body of [{}, { operation: "ReplaceRootKey", input: {} }, { operation: "Scan" }]) {
     assert.equal((await post(body)).status, 400);
   }
   const reply = await post({ operation: "Scan", input: { TableName: "T" } });

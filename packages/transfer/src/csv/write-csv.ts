@@ -34,8 +34,8 @@ export class CsvColumns {
   readonly #keys: readonly string[];
   readonly #style: CsvStyle;
 
-  constructor(key: KeySchema, style: CsvStyle) {
-    this.#keys = [key.partition.name, ...(key.sort ? [key.sort.name] : [])];
+  constructor(key: KeySchema | undefined, style: CsvStyle) {
+    this.#keys = key === undefined ? [] : [key.partition.name, ...(key.sort ? [key.sort.name] : [])];
     this.#style = style;
     for (const name of this.#keys) this.#columns.set(name, { types: new Set(), isPlain: true, hasWords: true });
   }

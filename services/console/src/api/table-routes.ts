@@ -1,10 +1,45 @@
 // The routes with which the page sends requests to DynamoDB. The console signs them (service-access.ts).
-import { action, json } from "./route.ts";
-import { checkedLater } from "./schemas.ts";
+import * as v from "valibot";
+import { largeBodyBytesMax, readOperations, writeOperations } from "./dynamodb-requests.ts";
+import { action, json, query } from "./route.ts";
+import { anyText, members, oneOf, satisfying, text } from "./schemas.ts";
+
+/** Passes an object on as it is. Valibot's own schemas drop members with names such as `constructor`. */
+const object = satisfying(
+  (value): value is object => typeof value === "object" && value !== null && !Array.isArray(value),
+  "an object",
+);
+
+const response = json<Readonly<Record<string, unknown>>>();
 
 export const tableRoutes = {
+  /** Sends a request to a region, by default the first. */
   "POST /api/requests": action({
-    request: checkedLater<{ readonly operation: string; readonly input: object }>(),
-    response: json<Readonly<Record<string, unknown>>>(),
+    request: members({
+      operation: oneOf([...readOperations, ...writeOperations]),
+      input: object,
+      region: v.optional(text),
+    }),
+    response,
+  }),
+  /** The same for a request that changes nothing. A PartiQL statement must be a SELECT. */
+  "POST /api/requests/read": query({
+    request: members({ operation: oneOf(readOperations), input: object, region: v.optional(text) }),
+    response,
+  }),
+  /** Formats items as `azimuth export` does. The columns of `keys` come first. */
+  "POST /api/requests/file": query({
+    request: members({
+      format: oneOf(["csv", "json"]),
+      keys: v.array(anyText, "a list of names"),
+      items: v.array(object, "a list of items"),
+    }),
+    response: json<{ readonly text: string }>(),
   }),
 };
+
+/** The routes whose bodies have items, and may therefore exceed the server's usual limit. */
+export const bodyBytesMaxByPath: ReadonlyMap<string, number> = new Map([
+  ["/api/requests", largeBodyBytesMax],
+  ["/api/requests/file", largeBodyBytesMax],
+]);

@@ -296,14 +296,7 @@ test(
     await page.click("text=Backups and exports");
     await page.click("text=Back up now");
     assert.match(await textOf("Backups"), /followed-backup/);
-    await until(
-      "the backup is available",
-      async () => {
-        await page.click('#table[aria-busy="false"] >> text=Backups and exports');
-        return (await textOf("Backups")).includes("available");
-      },
-      { pollMs: 200 },
-    );
+    await page.waitForSelector('[aria-label="Backups"] :text-is("available")');
     await page.click("text=Restore the backup");
     await waitUntilTableExists({ client, ...waiting }, { TableName: `${TableName}-restored` });
     assert.deepEqual(await scan(`${TableName}-restored`), await scan(TableName));

@@ -79,36 +79,6 @@ test("Back closes an open dialog, and the skip link stays on the page", needsBro
   assert.deepEqual(errors, []);
 });
 
-test(
-  "a statement that changes items is done, and one that fails has no result below it",
-  needsBrowser,
-  async (context) => {
-    const { page } = await openPage(context);
-    await page.route("**/api/requests", async (route) => {
-      const { operation, input } = route.request().postDataJSON() as {
-        operation: string;
-        input: { Statement?: string };
-      };
-      const table = {
-        TableName: "Orders",
-        KeySchema: [{ AttributeName: "id", KeyType: "HASH" }],
-        AttributeDefinitions: [],
-      };
-      if (input.Statement === "UPDATE wrong") return route.fulfill({ status: 400, json: { error: "It is wrong." } });
-      return route.fulfill({ json: operation === "DescribeTable" ? { Table: table } : { Items: [] } });
-    });
-    await page.evaluate("location.hash = '#tables/Orders'");
-    await page.waitForSelector('#table [data-key="none"]:text-is("No items here.")');
-    await page.fill('[name="statement"]', "DELETE FROM Orders WHERE id = 'a'");
-    await page.press('[name="statement"]', "Enter");
-    await page.waitForSelector('#table [data-key="none"]:text-is("Done.")');
-    await page.fill('[name="statement"]', "UPDATE wrong");
-    await page.press('[name="statement"]', "Enter");
-    await page.waitForSelector("#message:text-is('Read: It is wrong.')");
-    await page.waitForSelector('#table [data-key="none"]', { state: "detached" });
-  },
-);
-
 test("after Start the focus goes to Heal and check, as soon as that is there", needsBrowser, async (context) => {
   const { page } = await openPage(context);
   await page.waitForSelector("#drill .start button:enabled");

@@ -2,14 +2,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import { attributeOf, parseItem, plainItem, plainValue } from "../page/plain-items.js";
+import type { Attribute } from "../page/tables/dynamodb.ts";
+import { attributeOf, cellText, parseItem, plainItem, plainValue } from "../page/tables/plain-items.ts";
 
 test("plain JSON expresses strings, numbers, lists and maps; sets, bytes and long numbers stay in DynamoDB's form", () => {
   const item = {
     id: { S: "a" },
     total: { N: "12.5" },
     paid: { BOOL: true },
-    note: { NULL: true },
+    note: { NULL: true as const },
     tags: { SS: ["x", "y"] },
     lines: { L: [{ M: { sku: { S: "tea" }, n: { N: "2" } } }] },
     exact: { N: "12345678901234567890" },
@@ -35,7 +36,7 @@ test("a map that looks like DynamoDB's form keeps its meaning", () => {
 });
 
 test("what was read is written back unchanged, whatever it is", () => {
-  const text = fc.oneof(fc.string(), fc.constantFrom("S", "N", "M", "SS"));
+  const text = fc.oneof(fc.string(), fc.constantFrom("S", "N", "M", "L", "SS", "NS", "__proto__"));
   const { value } = fc.letrec((tie) => ({
     value: fc.oneof(
       { depthSize: "small" },
@@ -52,7 +53,7 @@ test("what was read is written back unchanged, whatever it is", () => {
   const sent = (content: unknown): unknown => JSON.parse(JSON.stringify(content));
   fc.assert(
     fc.property(value, (drawn) => {
-      const attribute = sent(drawn) as Record<string, unknown>;
+      const attribute = sent(drawn) as Attribute;
       assert.deepEqual(attributeOf(sent(plainValue(attribute))), attribute);
     }),
   );
@@ -71,4 +72,16 @@ test("a number is saved with all the digits that were typed", () => {
     c: { S: '"7\\' },
     d: { N: "1e-130" },
   });
+});
+
+test("an object that names a set is a set, or an error", () => {
+  assert.deepEqual(parseItem('{"a": {"NS": [1, 12345678901234567890]}}'), { a: { NS: ["1", "12345678901234567890"] } });
+  assert.throws(() => parseItem('{"a": {"SS": [1]}}'), /The members of a set SS must be strings/);
+});
+
+test("the size of a binary value does not count the padding of base64", () => {
+  assert.deepEqual(
+    ["AA==", "AAA=", "AAAA"].map((B) => cellText({ B })),
+    ["1 byte", "2 bytes", "3 bytes"],
+  );
 });

@@ -1,8 +1,8 @@
-// The requests of a table that is opened on the page.
+// The requests of a table that is opened on the page. tables-page.test.ts runs them on a simulated cluster.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { restoreRequest } from "../page/recovery.js";
-import { readRequest, saveRequest, type Table } from "../page/table-requests.js";
+import type { Table } from "../page/tables/dynamodb.ts";
+import { allItems, outlineOf, readRequest, restoreRequest, type Condition } from "../page/tables/table-requests.ts";
 
 const table: Table = {
   TableName: "Orders",
@@ -11,82 +11,86 @@ const table: Table = {
     { AttributeName: "customer", KeyType: "HASH" },
     { AttributeName: "number", KeyType: "RANGE" },
   ],
-  AttributeDefinitions: [
-    { AttributeName: "customer", AttributeType: "S" },
-    { AttributeName: "number", AttributeType: "N" },
-    { AttributeName: "state", AttributeType: "S" },
-  ],
+  AttributeDefinitions: [],
   GlobalSecondaryIndexes: [
     {
       IndexName: "ByState",
-      KeySchema: [{ AttributeName: "state", KeyType: "HASH" }],
+      KeySchema: [
+        { AttributeName: "state", KeyType: "HASH" },
+        { AttributeName: "shop", KeyType: "HASH" },
+        { AttributeName: "day", KeyType: "RANGE" },
+        { AttributeName: "hour", KeyType: "RANGE" },
+      ],
       Projection: { ProjectionType: "ALL" },
     },
   ],
 };
-const all = { index: "", partition: "", operator: "=", sort: "", sortTo: "" };
+
+function is(name: string, value: string, more: Partial<Condition> = {}): Condition {
+  return { name, operator: "=", type: "S", value, to: "", ...more };
+}
 
 test("without a key a table is scanned, and with one it is queried, with values of the key's types", () => {
-  assert.deepEqual(readRequest(table, all, null), {
+  assert.deepEqual(readRequest(table, allItems), {
     operation: "Scan",
-    input: { TableName: "Orders", Limit: 25, ConsistentRead: true },
+    input: { TableName: "Orders", ConsistentRead: true },
   });
-  const { operation, input } = readRequest(
-    table,
-    { ...all, partition: "ann", operator: "BETWEEN", sort: "1", sortTo: "9" },
-    null,
-  );
+  const keys = [is("customer", "ann"), is("number", "1", { operator: "BETWEEN", type: "N", to: "9" })];
+  const { operation, input } = readRequest(table, { ...allItems, keys });
   assert.equal(operation, "Query");
-  assert.equal(input["KeyConditionExpression"], "#p = :p AND #s BETWEEN :s AND :t");
-  assert.deepEqual(input["ExpressionAttributeValues"], { ":p": { S: "ann" }, ":s": { N: "1" }, ":t": { N: "9" } });
+  assert.equal(input["KeyConditionExpression"], "#n0 = :v0 AND #n1 BETWEEN :v1 AND :w1");
+  assert.deepEqual(input["ExpressionAttributeValues"], { ":v0": { S: "ann" }, ":v1": { N: "1" }, ":w1": { N: "9" } });
 });
 
-test("a condition on the sort key alone is rejected, not ignored", () => {
-  assert.throws(() => readRequest(table, { ...all, sort: "1" }, null), /A condition on \w+ needs a value for \w+\./);
+test("a condition on a part of the key is rejected, not ignored", () => {
+  const read =
+    (index: string, ...keys: Condition[]) =>
+    () =>
+      readRequest(table, { index, keys, filters: [] });
+  assert.throws(read("", is("number", "1")), /A condition on number needs a value for customer\./);
+  assert.throws(read("ByState", is("state", "a")), /needs a value for shop\./);
+  const partition = [is("state", "a"), is("shop", "b")];
+  assert.throws(read("ByState", ...partition, is("hour", "1")), /needs a value for day\./);
+  assert.throws(
+    read("ByState", ...partition, is("day", "1", { operator: ">" }), is("hour", "1")),
+    /one value for day\./,
+  );
+  assert.throws(read("Deleted"), /The index Deleted no longer exists\./);
 });
 
-test("a global index is read by its own key, without consistency, and from where the last page ended", () => {
-  const after = { state: { S: "paid" } };
-  const { input } = readRequest(table, { ...all, index: "ByState", partition: "paid", sort: "left over" }, after);
-  assert.deepEqual(input, {
-    TableName: "Orders",
-    Limit: 25,
-    IndexName: "ByState",
-    ExclusiveStartKey: after,
-    KeyConditionExpression: "#p = :p",
-    ExpressionAttributeNames: { "#p": "state" },
-    ExpressionAttributeValues: { ":p": { S: "paid" } },
-  });
-});
-
-test("an item is saved only over what was read, and one with a new key only where there is none", () => {
-  const before = { customer: { S: "ann" }, number: { N: "1" }, state: { S: "new" } };
-  const changed = saveRequest(table, { ...before, state: { S: "paid" } }, before);
-  assert.equal(changed.input.ConditionExpression, "#a0 = :a0 AND #a1 = :a1 AND #a2 = :a2");
-  assert.equal(saveRequest(table, before, null).input.ConditionExpression, "attribute_not_exists(#k)");
-  assert.equal(saveRequest(table, {}, null).input.ConditionExpression, "attribute_not_exists(#k)");
-  assert.equal(
-    saveRequest(table, { ...before, number: { N: "1.0" } }, before).input.ConditionExpression,
-    "attribute_not_exists(#k) OR #a0 = :a0 AND #a1 = :a1 AND #a2 = :a2",
+test("a global index is read by its own key, without consistency", () => {
+  const keys = [is("state", "paid"), is("shop", "north"), is("number", "left over")];
+  assert.deepEqual(
+    readRequest(table, { index: "ByState", keys, filters: [is("a.b", "", { operator: "attribute_exists" })] }).input,
+    {
+      TableName: "Orders",
+      IndexName: "ByState",
+      KeyConditionExpression: "#n0 = :v0 AND #n1 = :v1",
+      FilterExpression: "attribute_exists(#n2)",
+      ExpressionAttributeNames: { "#n0": "state", "#n1": "shop", "#n2": "a.b" },
+      ExpressionAttributeValues: { ":v0": { S: "paid" }, ":v1": { S: "north" } },
+    },
   );
 });
 
-test("the condition for a wide item includes its key, so that it cannot replace a similar item", () => {
-  const columns = Object.fromEntries(Array.from({ length: 150 }, (_, position) => [position, { S: "same" }]));
-  const before = { ...columns, customer: { S: "ann" }, number: { N: "1" } };
-  const { input } = saveRequest(table, { ...before, number: { N: "2" } }, before);
-  assert.deepEqual(Object.values(input.ExpressionAttributeNames).slice(0, 4), ["customer", "customer", "number", "0"]);
+test("the outline of a statement ignores its comments, strings and quoted names", () => {
+  assert.deepEqual(outlineOf(`/* delete */ SELECT "from", "from x" FROM "a--b"."c" WHERE d = 'from e'`), {
+    verb: "select",
+    table: "a--b",
+    hasIndex: true,
+  });
+  assert.deepEqual(outlineOf("-- select\ndelete from Orders"), { verb: "delete", table: "Orders", hasIndex: false });
 });
 
 test("a table is restored to a second of the reader's time, or to the latest", () => {
-  assert.deepEqual(restoreRequest("Orders", "OrdersThen", ""), {
+  assert.deepEqual(restoreRequest("Orders", { target: "OrdersThen", time: "" }), {
     SourceTableName: "Orders",
     TargetTableName: "OrdersThen",
     UseLatestRestorableTime: true,
   });
   const time = new Date(1_767_225_600_000);
   const shown = new Date(time.getTime() - time.getTimezoneOffset() * 60_000).toISOString().slice(0, 19);
-  assert.deepEqual(restoreRequest("Orders", "OrdersThen", shown), {
+  assert.deepEqual(restoreRequest("Orders", { target: "OrdersThen", time: shown }), {
     SourceTableName: "Orders",
     TargetTableName: "OrdersThen",
     RestoreDateTime: 1_767_225_600,

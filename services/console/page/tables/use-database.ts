@@ -1,0 +1,96 @@
+// Connects the components of the Tables page to the chosen region. Reads use the console's read-only route, so
+// repeating one is always safe. Writes are possible only inside an action.
+import { createContext } from "preact";
+import { useContext, useEffect, useRef, useState } from "preact/hooks";
+import { read } from "../store.ts";
+import { useAction, type Action } from "../use-action.ts";
+import type { Reader, Writer } from "./dynamodb.ts";
+
+export interface Connection {
+  /** The region, or undefined for the first. */
+  readonly region: string | undefined;
+  /** A value that changes when the settings of a table may have changed. */
+  readonly revision: string;
+  readonly onWritten: () => void;
+}
+
+export const ConnectionContext = createContext<Connection>({ region: undefined, revision: "", onWritten() {} });
+
+/** The pause before a description is read again, if it is changing or has failed. */
+const pollMs = 1_000;
+
+export function readerOf(region: string | undefined, aborted?: AbortSignal): Reader {
+  // DynamoDB determines the type of the response, and the console passes it on.
+  return {
+    read: (operation, input) => read("POST /api/requests/read", { operation, input, region }, aborted) as never,
+  };
+}
+
+/** Returns an action that writes to the region. */
+export function useWrite<Arguments extends readonly unknown[] = []>(
+  what: string,
+  task: (database: Writer, ...given: Arguments) => unknown,
+): Action<Arguments> {
+  const { region, onWritten } = useContext(ConnectionContext);
+  return useAction(what, async (send, ...given: Arguments) => {
+    const write: Writer["write"] = (operation, input) =>
+      send("POST /api/requests", { operation, input, region }) as never;
+    try {
+      await task({ ...readerOf(region), write }, ...given);
+    } finally {
+      onWritten();
+    }
+  });
+}
+
+export interface Described<Data> {
+  /** The latest result. It stays after an error. */
+  readonly data?: Data | undefined;
+  readonly error?: Error;
+}
+
+/**
+ * Reads a description that may take several requests, which `useQuery` cannot. It reads again when the connection's
+ * revision changes, and for as long as the result `isChanging`. The component's key must name what it describes.
+ */
+export function useDescription<Data>(
+  describe: (database: Reader) => Promise<Data>,
+  isChanging: (data: Data) => boolean = () => false,
+): Described<Data> {
+  const { region, revision } = useContext(ConnectionContext);
+  const [described, setDescribed] = useState<Described<Data>>({});
+  const [isReading, setReading] = useState(false);
+  const [polls, setPolls] = useState(0);
+  const [ended] = useState(() => new AbortController());
+  useEffect(() => () => ended.abort(), []);
+  const wanted = `${revision} ${polls}`;
+  const begun = useRef<string | undefined>(undefined);
+  // A read in progress is never abandoned for a newer one, because in a busy cluster none might then complete.
+  useEffect(() => {
+    if (isReading) return undefined;
+    if (begun.current === wanted) {
+      const { data, error } = described;
+      if (error === undefined && (data === undefined || !isChanging(data))) return undefined;
+      const timer = setTimeout(() => setPolls(polls + 1), pollMs);
+      return () => clearTimeout(timer);
+    }
+    begun.current = wanted;
+    setReading(true);
+    void describe(readerOf(region, ended.signal))
+      .then(
+        (data) => setDescribed({ data }),
+        (error: Error) => setDescribed(({ data }) => ({ data, error })),
+      )
+      .then(() => setReading(false));
+    return undefined;
+  }, [wanted, isReading, described]);
+  return described;
+}
+
+/** Returns the means to stop a long task. `begin` returns its signal, which also aborts when the component ends. */
+export function useStop(): { readonly begin: () => AbortSignal; readonly stop: () => void } {
+  const current = useRef<AbortController | undefined>(undefined);
+  const stop = () => current.current?.abort();
+  useEffect(() => stop, []);
+  return { begin: () => (stop(), (current.current = new AbortController()).signal), stop };
+}

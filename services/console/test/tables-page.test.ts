@@ -1,0 +1,285 @@
+// The Tables page in a real browser, on a simulated cluster. Skipped where there is no Chromium.
+import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
+import { test, type TestContext } from "node:test";
+import type { Page } from "playwright-core";
+import type { Item } from "../page/tables/dynamodb.ts";
+import { assertAccessible } from "./accessibility.ts";
+import { needsBrowser } from "./browser.ts";
+import { button, east, ohio, openItem, openTables, runStatement, saveText } from "./tables-fixture.ts";
+
+const TableName = "Orders";
+const a = { id: { S: "a" }, n: { N: "1" } };
+const Key = { id: a.id };
+const addNote = {
+  TableName,
+  Key,
+  UpdateExpression: "SET note = :n",
+  ExpressionAttributeValues: { ":n": { S: "theirs" } },
+};
+
+async function openOrders(context: TestContext, items: readonly Item[], type = "S") {
+  const opened = await openTables(context);
+  await opened.database.createTable(TableName, { type });
+  await opened.database.put(TableName, items);
+  await opened.open(`/${TableName}`);
+  await opened.page.waitForSelector('#table[aria-busy="false"] [name="statement"]');
+  return opened;
+}
+
+function numbered(count: number): readonly Item[] {
+  return Array.from({ length: count }, (_, at) => ({ id: { S: `item-${at}` }, n: { N: String(at) } }));
+}
+
+function cells(page: Page, selector: string): Promise<string[]> {
+  return page.locator(`#table[aria-busy="false"] > .scroll ${selector}`).allTextContents();
+}
+
+function shown(page: Page, text: string): Promise<void> {
+  return page.getByText(text).first().waitFor();
+}
+
+test("a statement that writes runs once, and one that fails has no result", needsBrowser, async (context) => {
+  const { page, database } = await openOrders(context, [a]);
+  await runStatement(page, "UPDATE Orders SET n = n + 1 WHERE id = 'a'");
+  await shown(page, "Done.");
+  await button(page, "New item").click();
+  await saveText(page, '{"id": "b"}');
+  await page.waitForSelector('#table[aria-busy="false"]');
+  assert.deepEqual((await database.call("GetItem", { TableName, Key, ConsistentRead: true })).Item?.["n"], { N: "2" });
+  await runStatement(page, "DELETE FROM Orders WHERE id = 'b'");
+  await button(page, "Delete", "#confirm").click();
+  await shown(page, "1 item, page 1");
+  await runStatement(page, "UPDATE wrong");
+  await shown(page, "Run: ValidationException");
+  assert.equal(await page.getByText("Done.").count(), 0);
+});
+
+test("the editor shows another client's change instead of overwriting it", needsBrowser, async (context) => {
+  const { page, database } = await openOrders(context, [a]);
+  await openItem(page, "a");
+  await database.call("UpdateItem", addNote);
+  await page.fill("#editor textarea", '{"id": "a", "n": 2}');
+  await button(page, "Save").click();
+  await shown(page, "has changed since it was opened");
+  assert.deepEqual(await database.scan(TableName), [{ ...a, note: { S: "theirs" } }]);
+  assert.deepEqual(await page.locator("#editor td").allTextContents(), ["note", "–", "theirs"]);
+  await assertAccessible(page, "a conflict");
+  await button(page, "Merge the changes").click();
+  await page.reload();
+  await saveText(page, await page.inputValue("#editor textarea"));
+  assert.deepEqual(await database.scan(TableName), [{ ...a, n: { N: "2" }, note: { S: "theirs" } }]);
+});
+
+test("a change just before the editor's write survives it", needsBrowser, async (context) => {
+  const { page, database } = await openOrders(context, [a]);
+  const before = (write: string, change: () => unknown) =>
+    (database.beforeRequest = (operation) => operation === write && change());
+  await openItem(page, "a");
+  before("UpdateItem", () => database.call("UpdateItem", addNote));
+  await saveText(page, '{"id": "a", "n": 2}');
+  assert.deepEqual(await database.scan(TableName), [{ ...a, n: { N: "2" }, note: { S: "theirs" } }]);
+
+  await openItem(page, "a");
+  const theirs = { ...a, n: { N: "2" }, note: { S: "theirs" }, extra: { S: "theirs" } };
+  before("UpdateItem", () => database.put(TableName, [theirs]));
+  await page.fill("#editor textarea", '{"id": "a", "n": 2, "note": "theirs", "extra": "mine"}');
+  await button(page, "Save").click();
+  await button(page, "Merge the changes").click();
+  assert.deepEqual(await database.scan(TableName), [theirs]);
+
+  before("DeleteItem", () => database.put(TableName, [{ ...theirs, late: { BOOL: true } }]));
+  await button(page, "Delete").click();
+  await button(page, "Delete", "#confirm").click();
+  await shown(page, "Delete: The item has changed");
+  assert.deepEqual(await database.scan(TableName), [{ ...theirs, late: { BOOL: true } }]);
+});
+
+test("the editor saves the largest and the widest items", needsBrowser, async (context) => {
+  const wide = (value: number) => Array.from({ length: 3_000 }, (_, at) => [`a${at}`, at < 1_000 ? value : 0] as const);
+  const typed = (value: number) => Object.fromEntries(wide(value).map(([name, n]) => [name, { N: String(n) }]));
+  // A control character takes six bytes in JSON.
+  const text = "\u0001".repeat(400 * 1024 - "idatext".length);
+  const { page, database } = await openOrders(context, [
+    { ...Key, text: { S: text } },
+    { id: { S: "b" }, ...typed(0) },
+  ]);
+  await saveText(page, (await openItem(page, "a")).replace("u0001", "u0002"));
+  await openItem(page, "b");
+  await saveText(page, JSON.stringify({ id: "b", ...Object.fromEntries(wide(7)) }));
+  const items = (await database.scan(TableName)).toSorted((one, other) => (one["id"]!.S! < other["id"]!.S! ? -1 : 1));
+  assert.deepEqual(items, [
+    { ...Key, text: { S: `\u0002${text.slice(1)}` } },
+    { id: { S: "b" }, ...typed(7) },
+  ]);
+  await button(page, "Next columns").click();
+  await shown(page, "Attributes 101 to 200 of 3001");
+});
+
+test("every column is shown, whatever its name", needsBrowser, async (context) => {
+  const names = ["__proto__", ..."abcdefghijklm", "constructor"].toSorted();
+  const odd = Object.fromEntries(names.map((name) => [name, { S: name }]));
+  const { page } = await openOrders(context, [{ ...odd, ...Key }, { id: { S: "b" } }]);
+  assert.deepEqual(await cells(page, "thead th"), ["id", ...names]);
+  assert.deepEqual((await cells(page, "td")).filter(Boolean), names);
+});
+
+test("the template of a binary key can be saved, and a size is that of the bytes", needsBrowser, async (context) => {
+  const { page } = await openOrders(context, [{ id: { B: "AAA=" } }, { id: { B: "AAAA" } }], "B");
+  await button(page, "New item").click();
+  await saveText(page, await page.inputValue("#editor textarea"));
+  await page.waitForSelector('#table[aria-busy="false"] :text("3 items, page 1")');
+  assert.deepEqual((await cells(page, "tbody th")).toSorted(), ["1 byte", "2 bytes", "3 bytes"]);
+});
+
+test("a key may be retyped, and a set of numbers needs no quotes", needsBrowser, async (context) => {
+  const { page, database } = await openOrders(context, [{ id: { N: "1" } }], "N");
+  await openItem(page, "1");
+  await saveText(page, '{"id": 1.0, "set": {"NS": [1, 2]}}');
+  assert.deepEqual(await database.scan(TableName), [{ id: { N: "1" }, set: { NS: ["1", "2"] } }]);
+});
+
+test("a search continues to a late item, and can be stopped and continued", needsBrowser, async (context) => {
+  const { page, database } = await openOrders(context, numbered(600));
+  const { id, n } = (await database.scan(TableName)).at(-1)!;
+  await runStatement(page, `SELECT * FROM Orders WHERE n = ${n?.N}`);
+  await page.waitForSelector('#table[aria-busy="false"] :text("1 item of the statement")');
+  assert.deepEqual(await cells(page, "tbody th"), [id?.S]);
+
+  const held = Promise.withResolvers<void>();
+  let scans = 0;
+  database.beforeRequest = (operation) => operation === "Scan" && ++scans === 3 && held.promise;
+  await button(page, "Add a filter").click();
+  await page.getByLabel("Attribute").fill("n");
+  await page.getByLabel("Type").selectOption("N");
+  await page.getByLabel("Value").fill(n?.N ?? "");
+  await button(page, "Read").click();
+  await shown(page, "0 items found, 125 items examined");
+  await button(page, "Stop").click();
+  await shown(page, "The read was stopped");
+  held.resolve();
+  await button(page, "Continue").click();
+  await page.waitForSelector('#table[aria-busy="false"] :text("475 items examined")');
+  assert.deepEqual(await cells(page, "tbody th"), [id?.S]);
+});
+
+test("the last page is not empty, and a file has the items of all pages", needsBrowser, async (context) => {
+  const { page } = await openOrders(context, [...numbered(49), { id: { S: "=odd" }, set: { SS: ["x"] } }]);
+  await button(page, "Next page").click();
+  await page.waitForSelector('#table[aria-busy="false"] :text("25 items, page 2")');
+  assert.equal(await button(page, "Next page").isDisabled(), true);
+  async function saved(format: string): Promise<string> {
+    const [download] = await Promise.all([page.waitForEvent("download"), button(page, `Save as ${format}`).click()]);
+    assert.equal(download.suggestedFilename(), `Orders.${format.toLowerCase()}`);
+    return readFile(await download.path(), "utf8");
+  }
+  const lines = (await saved("CSV")).trimEnd().split("\r\n");
+  assert.deepEqual([lines.length, lines[0]], [51, "\ufeffid,n,set:SS"]);
+  assert.ok(lines.includes(`'=odd,,"[""x""]"`) && lines.includes("item-48,48,"), lines.join("\n"));
+  assert.equal((JSON.parse(await saved("JSON")) as unknown[]).length, 50);
+});
+
+test("a cheap page follows the table, and an expensive one says that it is old", needsBrowser, async (context) => {
+  const { page, database } = await openOrders(context, [a]);
+  await database.put(TableName, [{ id: { S: "b" }, text: { S: "x".repeat(100_000) } }]);
+  await shown(page, "2 items, page 1");
+  await database.put(TableName, [{ id: { S: "c" } }]);
+  await shown(page, "The table may have changed since.");
+  await button(page, "Refresh").click();
+  await shown(page, "3 items, page 1");
+});
+
+test("a double click makes one backup, and an error appears beside its button", needsBrowser, async (context) => {
+  const { page, database } = await openOrders(context, numbered(25));
+  await button(page, "Backups and exports").click();
+  await button(page, "Back up now").dblclick();
+  await page.waitForSelector('[aria-label="Backups"] td');
+  assert.equal((await database.call("ListBackups", { TableName })).BackupSummaries.length, 1);
+  await page.fill('[name="BackupName"]', "!");
+  await button(page, "Back up now").click();
+  const box = await page.getByText("Back up now: ValidationException").boundingBox();
+  assert.ok(box !== null && box.y >= 0 && box.y < 800, JSON.stringify(box));
+});
+
+test("an index with several key attributes is created, read and deleted", needsBrowser, async (context) => {
+  const items = numbered(30).map((item, at) => ({
+    ...item,
+    shop: { S: "north" },
+    state: { S: at < 9 ? "paid" : "new" },
+  }));
+  const { page, database } = await openOrders(context, items);
+  await button(page, "Indexes and settings").click();
+  await page.getByLabel("Index name").fill("ByState");
+  await button(page, "Add a partition attribute").click();
+  for (const [label, name] of [
+    ["Partition key", "shop"],
+    ["Partition key 2", "state"],
+    ["Sort key", "n"],
+  ] as const) {
+    await page.getByLabel(label, { exact: true }).fill(name);
+  }
+  await page.getByLabel("Sort key type").selectOption("N");
+  await button(page, "Create index").click();
+  await page.waitForSelector('.indexes li:has-text("ByState by shop, state, n"):not(:has-text("creating"))');
+  await page.selectOption('[name="index"]', "ByState");
+  await page.getByLabel("shop", { exact: true }).fill("north");
+  await page.getByLabel("state", { exact: true }).fill("paid");
+  // The index has been chosen, but not read.
+  await button(page, "Next page").click();
+  await shown(page, "5 items, page 2");
+  await page.selectOption('[name="operator"]', ">");
+  await page.fill('[name="sort"]', "5");
+  await page.getByLabel("Order").last().selectOption("down");
+  await button(page, "Read").click();
+  await page.waitForSelector('#table[aria-busy="false"] :text("of index ByState")');
+  assert.deepEqual(await cells(page, "tbody th"), ["item-8", "item-7", "item-6"]);
+  await assertAccessible(page, "the settings");
+  await page.setViewportSize({ width: 390, height: 844 });
+  await assertAccessible(page, "the settings on a phone");
+  await button(page, "Delete index ByState").click();
+  await button(page, "Delete", "#confirm").click();
+  await page.waitForSelector('.indexes li:has-text("ByState")', { state: "detached" });
+  assert.equal((await database.call("DescribeTable", { TableName })).Table.GlobalSecondaryIndexes, undefined);
+});
+
+test("a table gets a stream and a TTL, is emptied and is deleted", needsBrowser, async (context) => {
+  const { page, database } = await openOrders(context, numbered(60));
+  await button(page, "Indexes and settings").click();
+  await button(page, "Turn the stream on").click();
+  await shown(page, "The stream is on, with new and old images.");
+  await page.getByLabel("Attribute with the expiry time").fill("expires");
+  await button(page, "Turn TTL on").click();
+  await button(page, "Turn on", "#confirm").click();
+  await shown(page, "Items expire at the time in expires.");
+  await button(page, "Empty the table").click();
+  await button(page, "Cancel").click();
+  assert.equal((await database.scan(TableName)).length, 60);
+  await button(page, "Empty the table").click();
+  await button(page, "Empty", "#confirm").click();
+  await shown(page, "60 items deleted.");
+  await shown(page, "No items were found.");
+  await button(page, "Stream and readers").click();
+  await button(page, "Read shard 1").click();
+  await page.waitForSelector('[aria-label="Records of shard 1"] :text-is("remove")');
+  await button(page, "Indexes and settings").click();
+  await button(page, "Delete the table").click();
+  await button(page, "Delete", "#confirm").click();
+  await shown(page, "Create table");
+  await page.evaluate("location.hash = '#tables/Orders'");
+  await shown(page, "This table does not exist.");
+});
+
+test("a table is created and written in the chosen region", needsBrowser, async (context) => {
+  const { page, database, open } = await openTables(context, [east, ohio]);
+  await database.createTable(TableName);
+  await open("");
+  await page.selectOption('[name="region"]', ohio);
+  await shown(page, "There is no table yet.");
+  await page.getByLabel("Table name").fill(TableName);
+  await button(page, "Create table").click();
+  await button(page, "New item").click();
+  await saveText(page, '{"id": "a"}');
+  assert.deepEqual([await database.scan(TableName), await database.scan(TableName, ohio)], [[], [Key]]);
+  await page.selectOption('[name="region"]', east);
+  await shown(page, "No items were found.");
+});

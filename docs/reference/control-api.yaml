@@ -64,6 +64,8 @@ x-internal-routes:
   - POST /api/split
   - POST /api/record
   - POST /api/requests
+  - POST /api/requests/read
+  - POST /api/requests/file
   - POST /api/drills/judge
   - GET /api/drills/runs
   - POST /api/drills/progress

@@ -97,7 +97,9 @@ for (const [text, message] of [
     /only GetItem and PutItem, and not Query/,
   ],
   ["steps: [{ fault: responses, effect: lost, caller: alice, for: 1s }]", /anonymous; remove "caller"/],
-  ["measures: [speed]", /no measure "speed"/],
+  ["measures: [speed]", /no measure "speed"; there are /],
+  ["measures: [writep99]", /no measure "writep99"; the closest is "writeP99Ms"/],
+  ["assertions: [{ failovrMs: 1s }]", /unknown assertion "failovrMs"; the closest is "failoverMs"/],
 ] as const) {
   test(`an experiment is refused: ${JSON.stringify(text)}`, () => assert.throws(() => plan(text), message));
 }

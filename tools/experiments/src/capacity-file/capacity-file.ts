@@ -1,6 +1,7 @@
 // Reads a file with `model: capacity` (docs/reference/capacity-model.md). Each combination of `vary` and `variants` is
 // written into a copy of the file, which is then read as a whole. The files that it names are not opened here.
 import { settingTable } from "@azimuth/runs/cluster/setting-table.ts";
+import { suggestName } from "@azimuth/runs/file/suggest-name.ts";
 import { quantity } from "@azimuth/runs/file/quantity-fields.ts";
 import { capacityMeasureNames, readMeasures, type MeasureName } from "@azimuth/runs/measures/all-measures.ts";
 import { readBound, refuseUnusedBounds, type Bound } from "@azimuth/runs/measures/bounds.ts";
@@ -83,7 +84,8 @@ function readAssertion(fields: Fields): Bound {
   const bound = readBound(fields, capacityMeasureNames);
   if (bound !== undefined) return bound;
   const [name = ""] = fields.names();
-  throw fields.error(name, `unknown assertion "${name}"; expected one of ${capacityMeasureNames.join(", ")}`);
+  const hint = suggestName(name, capacityMeasureNames) ?? `expected one of ${capacityMeasureNames.join(", ")}`;
+  throw fields.error(name, `unknown assertion "${name}"; ${hint}`);
 }
 
 function checkNames(fields: Fields, further: readonly string[]): void {

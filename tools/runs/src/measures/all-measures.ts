@@ -1,5 +1,6 @@
 // The table of all measures. Their names are the columns of CSV files, and the values of `measures` and the names of
 // assertions in a file.
+import { suggestName } from "../file/suggest-name.ts";
 import { readText, type Fields } from "../file/yaml-fields.ts";
 import { capacityMeasures } from "./capacity-measures.ts";
 import { clusterMeasures } from "./cluster-measures.ts";
@@ -39,5 +40,6 @@ export function readMeasures(fields: Fields, known: readonly MeasureName[]): rea
   );
   const unknown = names?.find((name) => !isKnownMeasure(name, known));
   if (unknown === undefined) return names && [...new Set(names)];
-  throw fields.error("measures", `there is no measure "${unknown}"; there are ${known.join(", ")}`);
+  const hint = suggestName(unknown, known) ?? `there are ${known.join(", ")}`;
+  throw fields.error("measures", `there is no measure "${unknown}"; ${hint}`);
 }

@@ -6,6 +6,7 @@ import { propertiesOf } from "@azimuth/faults/fault-properties.ts";
 import { findCatalogEntry } from "@azimuth/faults/legacy-names.ts";
 import { isSeed, parseFault } from "@azimuth/faults/parse-fault.ts";
 import { readCluster } from "@azimuth/runs/cluster/cluster-settings.ts";
+import { suggestName } from "@azimuth/runs/file/suggest-name.ts";
 import { durationExample } from "@azimuth/runs/file/quantity-fields.ts";
 import {
   DrillFileError,
@@ -296,7 +297,9 @@ function readAssertion(fields: Fields): Assertion {
   if (bound !== undefined) return bound;
   if (read === undefined) {
     const known = `${assertionNames.join(", ")}, or a measure such as p99Ms`;
-    throw fields.error(names[0] ?? "", `unknown assertion "${names[0] ?? ""}"; expected one of ${known}`);
+    const [typed = ""] = names;
+    const hint = suggestName(typed, [...assertionNames, ...measureNames]) ?? `expected one of ${known}`;
+    throw fields.error(typed, `unknown assertion "${typed}"; ${hint}`);
   }
   const assertion = read(fields);
   const route = isUserAssertion(assertion) && fields.read("route", "a route, such as GET /products", readText);

@@ -17,6 +17,8 @@ import {
   scriptMeasuresOf,
   spreadLegend,
   spreadTexts,
+  runsText,
+  stoppedStart,
   valueLabels,
   type AnyResults,
   type Results,
@@ -60,12 +62,15 @@ ${measuresPart(results, measureNames, `${below}${listHtml(notes)}`)}`;
 /** Puts the HTML of a simulation's report between its title and its file. */
 export function reportPage(results: AnyResults, source: string, body: string): string {
   const { seed, repeat } = results;
+  const finished = results.problems[0]?.startsWith(stoppedStart)
+    ? `the ${runsText(results.runs.length)} of this report, and those that were stopped`
+    : undefined;
   // The capacity model's own part begins with the answer of each run.
   return sweepPage(
     results,
     `${"model" in results ? answerHtml(results) : ""}${body}
 <h2>The file</h2>
-<p><code>azimuth simulate FILE --seed ${seed} --repeat ${repeat}</code> gives the same figures again.</p>
+<p><code>azimuth simulate FILE --seed ${seed} --repeat ${repeat}</code> ${finished === undefined ? "gives the same figures again" : `performs ${finished}`}.</p>
 <pre class="fix">${escaped(source)}</pre>`,
     `${runStyle}${explanationStyle}`,
   );

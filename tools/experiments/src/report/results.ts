@@ -106,6 +106,9 @@ export function withAnswer<Own extends AnyResults>(results: Own): Own {
   return results.measures.length === 0 ? results : { ...results, ...answerOf(results) };
 }
 
+/** The start of the first problem of an experiment that was stopped early. */
+export const stoppedStart = "The experiment was stopped after";
+
 /** `names` are all measures of the model, and `usual` those that lead if the file names none. */
 export function resultsOf<Settings extends AnyPoint, Run extends AnyRun>(
   experiment: Experiment<Settings>,
@@ -126,7 +129,7 @@ export function resultsOf<Settings extends AnyPoint, Run extends AnyRun>(
       return failed !== undefined && isSearch(point) ? failed.repeat : experiment.repeat;
     }),
   );
-  const stopped = runs.length < planned ? [`The experiment was stopped after ${runs.length} of ${planned} runs.`] : [];
+  const stopped = runs.length < planned ? [`${stoppedStart} ${runs.length} of ${planned} runs.`] : [];
   const has = (outcome: RunResult["outcome"]): boolean => runs.some((run) => run.outcome === outcome);
   return {
     kind: "experiment",

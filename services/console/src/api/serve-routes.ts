@@ -4,6 +4,7 @@ import type * as v from "valibot";
 import { failure, type HttpHandler, type HttpReply, type HttpRequest } from "@azimuth/operator/http.ts";
 import { stringAt } from "@azimuth/operator/json-fields.ts";
 import { catchingErrors } from "../control/control-error.ts";
+import { withMissingResultPage } from "../history/missing-result.ts";
 import type { Row } from "./route.ts";
 import { routes, type Handler, type Handlers, type RouteName } from "./routes.ts";
 import { readRequest } from "./schemas.ts";
@@ -25,7 +26,7 @@ export function serveRoutes(handlers: Handlers): ConsoleHandler {
     const rest = name.endsWith("*") ? wanted.slice(name.length - 1) : undefined;
     return serve(name, handlers[name] as Handler<unknown, unknown>, http.method === "POST" ? http.body : rest, http);
   };
-  return Object.assign(handler, { routes: names });
+  return Object.assign(withMissingResultPage(handler), { routes: names });
 }
 
 async function serve(

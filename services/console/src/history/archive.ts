@@ -37,8 +37,8 @@ export class Archive<Entry, Document extends object> {
   /** Returns the sentence that explains a missing entry. `kept` names the limit, such as "the last 20 drills". */
   retentionOf(kept: string): string {
     return this.#history === undefined
-      ? `The console keeps ${kept} in memory, so a restart removes them.`
-      : `The console keeps ${kept}, until the cluster's data is deleted.`;
+      ? `The console keeps ${kept}. They are only in its memory, so a restart removes them.`
+      : `The console keeps ${kept}. Deleting the cluster removes them.`;
   }
 
   /** Adds an entry, or saves a changed one, which keeps its position. */

@@ -556,8 +556,9 @@ paths:
       summary: Start a drill
       description: >-
         Starts the built-in drill `name`, or the drill in `document`. With neither it starts a manual drill, in which
-        the caller injects the faults and ends them with /api/drills/check, or they end after an hour. One drill runs
-        at a time. With a Compose service in the zones, every drill judges that service, and `name` may be `all`.
+        the caller injects the faults and ends them with /api/drills/check, or they end after an hour. It fails if
+        the calls have not recovered ten seconds later. One drill runs at a time. With a Compose service in the zones,
+        every drill judges that service, and `name` may be `all`.
       requestBody:
         content:
           application/json:

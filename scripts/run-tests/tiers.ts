@@ -50,6 +50,7 @@ export const tolerantFiles: readonly string[] = [
   "cluster/replica-access",
   "cluster/tls",
   "console/drill-problems",
+  "console/manual-drill",
   "drills/report-pages",
 ].map((name) => `test/${name}.test.ts`);
 /** These run a drill on real processes. */

@@ -139,6 +139,7 @@ export const manualColumn: Column = {
     notAmongDefaults(() => runUsers(userRows.routes, manualWithService)),
   ),
   errors: offerCalls(callRows.errors, manual),
+  recovery: offerCalls(callRows.recovery, manual),
   findings: offerCalls(callRows.findings, manual),
   guarantees: offerCalls(callRows.guarantees, manual),
   userErrors: offerWithDefault(userRows.userErrors, isTotal),

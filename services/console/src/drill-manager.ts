@@ -10,6 +10,7 @@ import type { DrillDeps } from "@azimuth/drills/run/drill-deps.ts";
 import { stepTitles } from "@azimuth/drills/run/timed/drill-stages.ts";
 import type { RunningDrill } from "@azimuth/drills/run/timed/run-drill.ts";
 import { builtInDrillAliases } from "@azimuth/drills/spec/legacy-names.ts";
+import { suggestRegions } from "@azimuth/drills/spec/region-plan.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import { failure, type FetchJson, type Reply } from "@azimuth/operator/http.ts";
@@ -63,7 +64,9 @@ interface Run extends DrillRun {
 
 const perSecondDefault = 20;
 const perSecondMax = 500;
-const manualPhases = { steadyMs: 3_000, recoveryMs: 5_000 } as const;
+const manualPhases = { steadyMs: 3_000, recoveryMs: 10_000 } as const;
+/** The user may heal a fault long before the check, so this limit is longer than the phase that follows the check. */
+const manualRecoveryMsMax = 60_000;
 /** The report's headers. Its styles and images are inline. */
 const reportHeaders = {
   "content-security-policy":
@@ -106,6 +109,7 @@ export class DrillManager {
       load: drill.load?.name ?? null,
       steps: stepTitles(drill),
       plannedMs: plannedMs(drill),
+      ...this.#regionsRefusal(drill),
     }));
     const { loadNames } = await import("@azimuth/runs/loads/all-loads.ts");
     return { status: 200, body: { drills, loads: loadNames } };
@@ -192,13 +196,26 @@ export class DrillManager {
   report(id?: string): Reply<string> {
     const body = this.archive.reportOf(id ?? this.view?.id ?? "");
     if (body === undefined) {
-      return failure(404, id === undefined ? "There is no verdict yet." : "The console does not have this report.");
+      return failure(
+        404,
+        id === undefined ? "There is no verdict yet." : `There is no such report. ${this.archive.retention}`,
+      );
     }
     return { status: 200, body, contentType: "text/html; charset=utf-8", headers: reportHeaders };
   }
 
   #isRunning(): boolean {
     return this.#isStarting || (this.#run ?? this.orders.view) !== undefined;
+  }
+
+  /** Returns the reason why the cluster's regions do not suffice for a drill, if they do not. */
+  #regionsRefusal(drill: Drill): { readonly refusal: string } | undefined {
+    const [needed, count] = [suggestRegions(drill), this.#cluster.regions?.length ?? 1];
+    return needed.length <= count
+      ? undefined
+      : {
+          refusal: `This drill needs ${needed.length} regions, and the cluster has ${count}: start one with --regions ${needed.join(",")}.`,
+        };
   }
 
   #claim(name: string): ReturnType<typeof claimCluster> {
@@ -281,6 +298,7 @@ async function manualDrill(load: unknown, perSecond: unknown): Promise<Drill | s
     steps: [],
     assertions: [
       { kind: "errors", percentMax: 0 },
+      { kind: "recovery", msMax: manualRecoveryMsMax },
       { kind: "findings", max: 0 },
     ],
   };

@@ -36,7 +36,10 @@ test(
         random: createSeededRandom("1"),
         fetchJson,
         metrics: async () => "",
-        builtInDrills: () => [{ name: "long-kill", text }],
+        builtInDrills: () => [
+          { name: "long-kill", text },
+          { name: "regions", text: "name: regions\nregions: 2" },
+        ],
         pageFiles,
       },
       {
@@ -67,13 +70,26 @@ test(
       await page.innerText(".built-in li"),
       /A <b>zone<\/b> is down\.\s+az-1 is killed for 50 s · az-2 is killed for 5 s/,
     );
-    await page.click('[aria-label="Run long-kill"]');
+    assert.equal(await page.isDisabled('[aria-label="Run regions"]'), true);
+    assert.match(await page.innerText(".built-in li:last-child"), /needs 2 regions, and the cluster has 1/);
+
+    const held = Promise.withResolvers<void>();
+    let starts = 0;
+    await page.route("**/api/drills", async (route) => {
+      if (route.request().method() === "POST" && ++starts === 1) await held.promise;
+      await route.continue();
+    });
+    await page.dblclick('[aria-label="Run long-kill"]');
+    await page.waitForSelector('[aria-label="Run long-kill"][aria-busy]');
+    await page.keyboard.press("Enter");
+    held.resolve();
     await page.waitForSelector('.stages [aria-current]:has-text("az-1 is killed for 50 s") progress[max="50000"]');
     assert.match(
       await page.innerText(".stages"),
       /steady state\s+done.*az-1 is killed for 50 s\s+running.*az-2 is killed for 5 s\s+waiting/s,
     );
     assert.equal(await page.isDisabled('[aria-label="Run long-kill"]'), true);
+    assert.deepEqual([starts, await page.locator("[role=alert]:visible").count()], [1, 0]);
     await assertAccessible(page, "a running drill");
     await page.click("#drills-page .stop");
     assert.match(
@@ -83,5 +99,11 @@ test(
     await assertAccessible(page, "a past drill");
     const [report] = await Promise.all([page.waitForEvent("popup"), page.click(".report > a")]);
     assert.equal(await report.innerText("h1"), "long-kill");
+
+    await report.goto(`${report.url()}0`);
+    assert.match(await report.innerText("main"), /not available.*only in its memory, so a restart removes them/s);
+    await assertAccessible(report, "a missing report");
+    await page.goto(`http://${server.address}/#drills/console-1-1`);
+    assert.match(await page.innerText("#drills-page .gone"), /does not have the drill.*keeps the last 20 drills/);
   },
 );

@@ -91,6 +91,11 @@ test("a visitor changes a value, presses Run and sees the plots", needsBrowser, 
   await page.click("#experiment-run");
   assert.match(await page.innerText("#experiment-error:not(:empty)"), /^The file, line 6: .*zoneLatency.*\.$/);
 
+  await page.getByLabel("The whole file").fill(tiny.replace("writeP50Ms", "writeP50"));
+  await page.click("#experiment-run");
+  await page.waitForSelector(`#experiment-error:has-text('the closest is "writeP50Ms"')`);
+
+  await page.getByLabel("The whole file").fill(tiny);
   await latencies.fill("2ms, 20ms");
   await page.locator("#experiment-fields").getByLabel("Requests per second").fill("100");
   await page.click("#experiment-run");
@@ -116,9 +121,15 @@ test("a visitor changes a value, presses Run and sees the plots", needsBrowser, 
   await page.waitForSelector('#experiment-report h2:text-is("Report")');
   const { runs } = JSON.parse(await download("JSON"));
   assert.ok(runs.length > 0 && runs.length < 100);
-  await page.getByRole("link", { name: "Report 1" }).click();
+  const stopped = await report.locator("main").innerText();
+  assert.match(
+    stopped,
+    new RegExp(`stopped after ${runs.length} of 100 runs[^]*performs the ${runs.length} runs? of this`),
+  );
+  await page.locator(".experiment-reports a").last().click();
   await page.reload();
   assert.deepEqual(JSON.parse(await download("JSON")).runs, [near, far]);
+  assert.equal(await page.locator("#experiment-fields").getByLabel("Repeat").inputValue(), "1");
   assert.deepEqual(readdirSync(folder), []);
   await page.setViewportSize({ width: 390, height: 844 });
   await assertAccessible(page, "an experiment on a phone");
@@ -152,8 +163,8 @@ test(
       "the legend is on the screen",
     );
     assert.deepEqual(
-      [new URL(page.url()).hash, (await view()).reports.map(({ name }) => name)],
-      ["#experiments/disks", ["disks"]],
+      [new URL(page.url()).hash.replace(/=\w+$/, ""), (await view()).reports.map(({ name }) => name)],
+      ["#experiments/disks?draft", ["disks"]],
     );
     await page.getByRole("link", { name: "All questions" }).click();
     assert.match(
@@ -199,7 +210,7 @@ test("a finished experiment has a report", async (context) => {
   await request("", { ...long, text: tiny });
   await until("the experiment ends", async () => !(await view()).running);
   assert.equal((await view()).failed?.error, undefined);
-  assert.match(await (await request("/report/1.html")).text(), /distance/);
+  assert.match(await (await request(`/report/${(await view()).reports[0]?.id}.html`)).text(), /distance/);
 });
 
 test("an experiment that exceeds the console's memory limit is refused", async (context) => {

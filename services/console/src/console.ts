@@ -149,7 +149,7 @@ function createParts(deps: ConsoleDeps, config: ConsoleConfig, hosts: HostWatch,
     },
     deps.background?.log,
   );
-  const experiments = new ExperimentManager(deps.experiments, deps.history);
+  const experiments = new ExperimentManager(deps.experiments, deps);
   const incidents: IncidentManager = new IncidentManager(
     {
       ...deps,

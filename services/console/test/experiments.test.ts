@@ -79,10 +79,13 @@ test("a malformed file has no inputs", () => {
 
 function scripted() {
   let command = Promise.withResolvers<CommandResult>();
-  const manager = new ExperimentManager({
-    builtIn: () => ["a", "b"].map((name) => ({ name, text: "" })),
-    simulate: () => ({ result: (command = Promise.withResolvers()).promise, stop: () => {} }),
-  });
+  const manager = new ExperimentManager(
+    {
+      builtIn: () => ["a", "b"].map((name) => ({ name, text: "" })),
+      simulate: () => ({ result: (command = Promise.withResolvers()).promise, stop: () => {} }),
+    },
+    { clock: { wallNow: () => 1 } },
+  );
   const run = async (name: string, result: CommandResult) => {
     assert.equal((await manager.start({ name, text: "" })).status, 200);
     assert.equal((await manager.start({ name: "b", text: "" })).status, 409);

@@ -1,5 +1,7 @@
 // Serves the Experiments page. An experiment is a built-in file or a user's own, and runs on a simulated cluster. One
-// runs at a time, for all visitors. The latest reports are kept, each under its own id.
+// runs at a time, for all visitors. The latest reports are kept. The id of a report is the time at which it was
+// written, so no later report has it, even after the history is lost.
+import type { Clock } from "@azimuth/foundation/clock.ts";
 import { failure, type HttpReply, type Reply } from "@azimuth/operator/http.ts";
 import { Archive, type ArchiveFormat } from "../history/archive.ts";
 import type { HistoryStore } from "../history/history-store.ts";
@@ -32,15 +34,22 @@ export type CommandResult =
 
 export interface ExperimentsView {
   /** `planned` is 0 until the command has accepted the file. */
-  readonly running: (ExperimentText & ExperimentProgress) | undefined;
+  readonly running: (ExperimentText & ExperimentProgress & { readonly isStopping?: true }) | undefined;
   /** The latest experiment, if it ended without a report. */
   readonly failed: (ExperimentText & { readonly error: string }) | undefined;
   /** The reports, oldest first. Several can have the same name. */
-  readonly reports: readonly (ExperimentText & { readonly id: number })[];
+  readonly reports: readonly ListedReport[];
+  /** A sentence that says for how long the console keeps the reports. */
+  readonly retention: string;
 }
 
-interface Report extends ExperimentText {
+interface ListedReport extends ExperimentText {
   readonly id: number;
+  /** Absent in the reports of versions up to 0.8, whose ids count from 1. */
+  readonly ended?: number | undefined;
+}
+
+interface Report extends ListedReport {
   readonly fileByExtension: ReadonlyMap<string, Uint8Array>;
 }
 
@@ -78,14 +87,21 @@ const format: ArchiveFormat<Report, SavedReport> = {
   }),
 };
 
+interface ReportDeps {
+  readonly clock: Pick<Clock, "wallNow">;
+  readonly history?: HistoryStore | undefined;
+}
+
 export class ExperimentManager {
+  readonly #clock: ReportDeps["clock"];
   readonly #deps: ExperimentDeps | undefined;
   #command: RunningCommand | undefined;
   #running: ExperimentsView["running"];
   #failed: ExperimentsView["failed"];
   readonly #reports: Archive<Report, SavedReport>;
 
-  constructor(deps: ExperimentDeps | undefined, history?: HistoryStore) {
+  constructor(deps: ExperimentDeps | undefined, { clock, history }: ReportDeps) {
+    this.#clock = clock;
     this.#deps = deps;
     this.#reports = new Archive(format, history);
   }
@@ -106,8 +122,15 @@ export class ExperimentManager {
   }
 
   view(): HttpReply<ExperimentsView> {
-    const reports = this.#reports.entries.map(({ id, name, text }) => ({ id, name, text }));
-    return { status: 200, body: { running: this.#running, failed: this.#failed, reports } };
+    const reports = this.#reports.entries.map(({ id, name, text, ended }) => ({ id, name, text, ended }));
+    const body: ExperimentsView = { running: this.#running, failed: this.#failed, reports, retention: this.#retention };
+    return { status: 200, body };
+  }
+
+  get #retention(): string {
+    return this.#reports.retentionOf(
+      `the last ${reportsMax} reports of experiments, up to ${keptBytesMax / 2 ** 20} MB`,
+    );
   }
 
   async start({
@@ -127,13 +150,14 @@ export class ExperimentManager {
     if (this.#running !== undefined) return failure(409, `The experiment ${this.#running.name} is still running.`);
     this.#failed = undefined;
     this.#running = { name, text, finished: 0, planned: 0 };
-    this.#command = this.#deps.simulate(text, (progress) => (this.#running &&= { name, text, ...progress }));
+    this.#command = this.#deps.simulate(text, (progress) => (this.#running &&= { ...this.#running, ...progress }));
     void this.#command.result.then((result) => this.#finish({ name, text }, result));
     return this.view();
   }
 
   stop(): HttpReply<ExperimentsView> {
     this.#command?.stop();
+    this.#running &&= { ...this.#running, isStopping: true };
     return this.view();
   }
 
@@ -141,7 +165,7 @@ export class ExperimentManager {
   report(file: string): Reply<Uint8Array> {
     const [, id = "", extension = ""] = /^(\d+)\.(.+)$/.exec(file) ?? [];
     const body = this.#reports.get(id)?.fileByExtension.get(extension);
-    if (body === undefined) return failure(404, "There is no such report; the console keeps only the latest ones.");
+    if (body === undefined) return failure(404, `There is no such report. ${this.#retention}`);
     return { status: 200, body, contentType: contentTypes[extension], headers: reportHeaders };
   }
 
@@ -152,8 +176,9 @@ export class ExperimentManager {
       this.#failed = { ...experiment, error: result.error };
       return;
     }
-    const id = (this.#reports.entries.at(-1)?.id ?? 0) + 1;
-    this.#reports.save({ ...experiment, id, fileByExtension: result.fileByExtension });
+    const ended = Math.floor(this.#clock.wallNow());
+    const id = Math.max(ended, (this.#reports.entries.at(-1)?.id ?? 0) + 1);
+    this.#reports.save({ ...experiment, id, ended, fileByExtension: result.fileByExtension });
   }
 }
 

@@ -37,6 +37,8 @@ export interface ContainerArguments {
   readonly size: Size;
   /** How long a node may wait for its turn to stop, an upgrade for its drains, or the test for the cluster. */
   readonly timeoutMs: number;
+  /** The folder of the console's history; empty if that is in memory. */
+  readonly history: string;
 }
 
 export const nodesPerZoneMax = 8;
@@ -50,6 +52,7 @@ const containerFlags = {
   tls: { kind: "text", default: "" },
   "public-tls": { kind: "text", default: "" },
   "extra-name": { kind: "list" },
+  history: { kind: "text", default: "" },
   pod: { kind: "text", default: "" },
   "nodes-per-zone": { kind: "text", default: "1" },
   routers: { kind: "text", default: "1" },
@@ -71,6 +74,7 @@ export function parseContainerArguments([role = "", ...words]: readonly string[]
       extraNames: flags["extra-name"],
     },
     pod: flags.pod,
+    history: flags.history,
     size: {
       nodesPerZone: wholeNumber("nodes-per-zone", flags["nodes-per-zone"], 1, nodesPerZoneMax),
       routers: wholeNumber("routers", flags.routers, 1, routersMax),

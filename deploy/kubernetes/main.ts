@@ -20,7 +20,7 @@ try {
 
 /** Loads only the role's own code, because a supervisor stays in memory beside its process. */
 async function run(config: ContainerArguments): Promise<void> {
-  const { role, release, size } = config;
+  const { role, release } = config;
   if (role !== "test") checkTlsFolder(release.tls);
   switch (role) {
     case "node":
@@ -29,7 +29,7 @@ async function run(config: ContainerArguments): Promise<void> {
     case "console":
       return (await import("@azimuth/console/real-console.ts")).runConsole({
         ...host,
-        arguments: consoleArguments(release, size),
+        arguments: consoleArguments(config),
       });
     case "before-upgrade":
       return (await import("./before-upgrade.ts")).beforeUpgrade(host, config);

@@ -11,7 +11,7 @@ import { consoleSpec, serviceSpecs, type ServiceSpec } from "@azimuth/local-clus
 import { defaultZones, planRegion } from "@azimuth/model/topology.ts";
 import type { Member } from "@azimuth/operator/members.ts";
 import { optionDefaults } from "@azimuth/operator/options.ts";
-import { nodesPerZoneMax, routersMax, type Release, type Size } from "./arguments.ts";
+import { nodesPerZoneMax, routersMax, type ContainerArguments, type Release, type Size } from "./arguments.ts";
 
 export const ports = {
   grpc: 7101,
@@ -97,12 +97,15 @@ export function planProcess(release: Release, pod: string): ProcessSpec {
   };
 }
 
-export function consoleArguments(release: Release, size: Size): readonly string[] {
+export function consoleArguments({ release, size, history }: ContainerArguments): readonly string[] {
   const { nodes, routers } = planServices(release, size);
   const agents = [...nodes, ...routers].map(({ host }) => `${host}:${ports.agent}`);
   const listen = `${everyHost}:${ports.console}`;
+  const { keyFile } = release.options;
+  const storageArguments =
+    history === "" ? [] : ["--history", history, ...(keyFile === undefined ? [] : ["--key-file", keyFile])];
   return [
-    ...consoleSpec({ cluster: release.name, listen, nodes, routers, agents, plan: "" }).arguments,
+    ...consoleSpec({ cluster: release.name, listen, nodes, routers, agents, plan: "", storageArguments }).arguments,
     "--endpoint-port",
     String(ports.endpoint),
     "--balancer",

@@ -59,7 +59,7 @@ function readRelease(objects: readonly Manifest[]) {
     routers: inRole("router").map((pod) => ({ pod, ...parseRouterArguments(wordsOf(pod), pod.environment) })),
     console: {
       pod: consolePod,
-      ...parseConsoleArguments(consoleArguments(consolePod.release, consolePod.size), consolePod.environment),
+      ...parseConsoleArguments(consoleArguments(consolePod), consolePod.environment),
     },
   };
 }
@@ -177,7 +177,7 @@ describe("the Helm chart", needsHelm, () => {
           pod,
           used: [tls.folder, key.file, certificate?.key, ...buckets.folders.values()],
         })),
-        { pod: console.pod, used: [console.tls.folder, console.certificate?.key] },
+        { pod: console.pod, used: [console.tls.folder, console.certificate?.key, console.history, console.key.file] },
       ];
       for (const {
         pod: { container, name },
@@ -258,6 +258,22 @@ describe("the Helm chart", needsHelm, () => {
       port: "admin",
       interval: "5s",
     });
+  });
+
+  test("keeps the console's history on a volume, encrypted if the cluster is", () => {
+    const claimIn = (objects: readonly Manifest[]) => find(objects, "PersistentVolumeClaim", "db-azimuth-console");
+    const historyIn = (objects: readonly Manifest[]) => {
+      const { history, key, pod } = readRelease(objects).console;
+      const volume = pod.spec.volumes.find(({ name }: Manifest) => name === "data");
+      return [history, key.file, volume?.persistentVolumeClaim.claimName, claimIn(objects)?.spec.accessModes[0]];
+    };
+    assert.deepEqual(historyIn(usual), ["/data/history", undefined, "db-azimuth-console", "ReadWriteOnce"]);
+    assert.equal(historyIn(full)[1], "/secrets/encryption/key");
+    const without = render({ console: { storage: { enabled: false } }, encryption: { existingSecret: "key" } });
+    assert.deepEqual(historyIn(without), Array(4).fill(undefined));
+    // A release of an older chart that reuses its values has no console.storage.
+    const reused = render({ console: { storage: null }, nodes: { storage: { className: "fast" } } });
+    assert.deepEqual([historyIn(reused)[0], claimIn(reused).spec.storageClassName], ["/data/history", "fast"]);
   });
 
   test("publishes the variables of `azimuth env`", () => {

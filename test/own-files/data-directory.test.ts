@@ -73,7 +73,7 @@ test("the default place stays azimuth-data when the project's ./data is gone, an
   assert.deepEqual(untracked(project, "azimuth-data"), []);
   assert.match(
     project.succeed("reset", "--yes"),
-    /^Deleted \S+azimuth-data: tables, items, backups, credentials and logs\.\n$/,
+    /^Deleted \S+azimuth-data: tables, items, backups, reports, credentials and logs\.\n$/,
   );
   assert.deepEqual(readdirSync(project.folder).toSorted(), [".git", "linked", "people.jsonl"]);
 });

@@ -49,6 +49,12 @@ routers:
 console:
   # A Secret whose key AZIMUTH_LOGIN is NAME:PASSWORD. By default the chart generates a password for "admin".
   existingSecret: ""
+  # The volume of the timeline and the reports. Without it they are in memory, and the console can move to another zone.
+  storage:
+    enabled: true
+    size: 1Gi
+    # The default is the class of the nodes' volumes.
+    className: ""
   service:
     type: ClusterIP
     annotations: {}

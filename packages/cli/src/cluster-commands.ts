@@ -266,7 +266,7 @@ async function reset(context: CommandContext, directory: string, yes: boolean): 
   }
   await stopLocalCluster(directory);
   const others = deleteLocalCluster(directory);
-  const deleted = `${directory}: tables, items, ${archived ? "backups, " : ""}credentials and logs.`;
+  const deleted = `${directory}: tables, items, ${archived ? "backups, " : ""}reports, credentials and logs.`;
   if (others.length === 0) return say(`Deleted ${deleted}`, 0);
   const more = others.length > keptNamesMax ? ` and ${others.length - keptNamesMax} more` : "";
   const kept = `${others.slice(0, keptNamesMax).join(", ")}${more}`;

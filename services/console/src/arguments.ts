@@ -5,6 +5,7 @@
 //   --endpoint-port 8000             where the routers listen for clients, if they advertise another port
 //   --balancer http://balancer:8000  the endpoint of all routers, which the console uses and checks
 //   --history /data/history          a folder in which the timeline and the reports outlive the process
+//   --key-file, --key-reference      the cluster key, which then encrypts that folder
 //   --http-names db-console.default.svc,…   the host names with dots that it serves, and that its certificate has
 //   --guest-login guest:PASSWORD     a second login, which can only watch and answer an incident
 //   --region-endpoints us-east-1=http://127.0.0.1:8001,…   with several regions: each one's own endpoint
@@ -28,6 +29,7 @@ import { logLevelIn } from "@azimuth/operator/line-logger.ts";
 import { parseMembers } from "@azimuth/operator/members.ts";
 import { parseRegionEndpoints } from "@azimuth/operator/regions/region-sources.ts";
 import { namesIn } from "@azimuth/rpc/network-route.ts";
+import { keyFlags, keySettingsIn, type KeySettings } from "@azimuth/storage/encryption/key-flags.ts";
 
 export interface ConsoleArguments {
   /** host:port. */
@@ -40,6 +42,7 @@ export interface ConsoleArguments {
   readonly endpointPort: number | undefined;
   readonly balancer: string | undefined;
   readonly history: string | undefined;
+  readonly key: KeySettings;
   readonly httpNames: readonly string[];
   readonly login: LoginOptions;
   readonly guestLogin: string | undefined;
@@ -62,6 +65,7 @@ export const consoleFlags = {
   "further-members": { kind: "text" },
   "log-level": { kind: "text" },
   "guest-login": { kind: "text" },
+  ...keyFlags,
   ...loginFlags,
   ...portTlsFlags,
   ...certificateFlags,
@@ -98,6 +102,7 @@ export function parseConsoleArguments(
     endpointPort: maybeNumber("endpoint-port", flags["endpoint-port"], 1, 65_535),
     balancer: originIn(flags.balancer),
     history: flags.history === "" ? undefined : flags.history,
+    key: keySettingsIn(flags),
     httpNames: namesIn(flags["http-names"]),
     logLevel: logLevelIn(flags["log-level"]),
     login,

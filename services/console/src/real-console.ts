@@ -17,6 +17,7 @@ import { createFetchJson } from "@azimuth/operator/http-client.ts";
 import { splitAddress, startHttpServer } from "@azimuth/operator/http-server.ts";
 import { createLineLogger } from "@azimuth/operator/line-logger.ts";
 import { createAddressBook } from "@azimuth/rpc/address-book.ts";
+import { clusterKeyOf } from "@azimuth/storage/encryption/real-cluster-key.ts";
 import { bodyBytesMaxByPath } from "./api/table-routes.ts";
 import { parseConsoleArguments, type ConsoleArguments } from "./arguments.ts";
 import { readCpu } from "@azimuth/zonal-service/real-cpu.ts";
@@ -80,10 +81,12 @@ async function start(host: ConsoleHost): Promise<void> {
   const login = chooseLogin(flags, log);
   const guestLogin =
     flags.guestLogin ?? (isShared && tls.folder !== undefined ? makeGuestLogin(tls.folder) : undefined);
+  const random = createRealRandom();
+  const encryption = { key: clusterKeyOf(flags.key), random };
   const handler = createConsole(
     {
       clock,
-      random: createRealRandom(),
+      random,
       fetchJson: openFetchJson(host, flags, log),
       pageFiles,
       labFiles,
@@ -97,7 +100,7 @@ async function start(host: ConsoleHost): Promise<void> {
       },
       metrics: () => metrics.expose(),
       background: { log, signal: stopping.signal },
-      history: flags.history === undefined ? undefined : openHistoryStore(flags.history, log),
+      history: flags.history === undefined ? undefined : openHistoryStore(flags.history, log, encryption),
       declaredTables: () => declaredTablesIn(flags.declaredTables),
     },
     config,

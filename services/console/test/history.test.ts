@@ -13,6 +13,7 @@ import type { ClusterHistory } from "../src/cluster-watch.ts";
 import { createConsole } from "../src/console.ts";
 import { DrillArchive } from "../src/drill-archive.ts";
 import { parseView } from "../src/drill-view.ts";
+import type { ExperimentsView } from "../src/experiments/experiment-manager.ts";
 import { openHistoryStore } from "../src/history/real-history-store.ts";
 import type { ListedDebrief } from "../src/incident/debrief-archive.ts";
 import type { IncidentRecord } from "../src/incident/incident-record.ts";
@@ -92,10 +93,44 @@ test("an experiment's report is kept under the name in its file, and replaces no
   for (const text of ["name: failover", "name: ../größe", "\uFEFFname: ../größe\r\nrepeat: 2"]) {
     await first.api("experiments", { name: "failover", text });
   }
-  assert.deepEqual(readdirSync(folder).toSorted(), ["experiment-1.json", "experiment-2.json", "experiment-3.json"]);
   const { api } = start();
-  assert.equal(String(await api("experiments/report/1.html")), "name: failover");
-  assert.match(String(await api("experiments/report/3.html")), /größe\s+repeat: 2/);
+  const ids = ((await api("experiments/state")) as ExperimentsView).reports.map(({ id }) => id);
+  assert.deepEqual(
+    readdirSync(folder).toSorted(),
+    ids.map((id) => `experiment-${id}.json`),
+  );
+  assert.equal(String(await api(`experiments/report/${ids[0]}.html`)), "name: failover");
+  assert.match(String(await api(`experiments/report/${ids[2]}.html`)), /größe\s+repeat: 2/);
+});
+
+test("the history is encrypted from the moment at which the cluster has a key", (context) => {
+  const { folder } = setUp(context);
+  const warnings: unknown[] = [];
+  let key: Uint8Array | Error | undefined;
+  const open = () =>
+    openHistoryStore(
+      folder,
+      { warn: (_, fields) => void warnings.push(fields) },
+      { key: () => (key instanceof Error ? assert.fail(key) : key && { key }), random: createSeededRandom(1) },
+    );
+  const documents = () => {
+    const found: unknown[] = [];
+    open().load("drill-", (document) => found.push(document));
+    return found;
+  };
+  const readable = () => readdirSync(folder).filter((file) => readFileSync(join(folder, file)).includes("secret"));
+  const store = open();
+  store.save("drill-1", () => ({ text: "first secret" }));
+  writeFileSync(join(folder, "notes.json"), '"the secret of a user"');
+  key = new Error("The key file cannot be read.");
+  store.save("drill-2", () => ({ text: "lost secret" }));
+  assert.deepEqual(readable(), ["drill-1.json", "notes.json"]);
+  key = new Uint8Array(32).fill(1);
+  store.save("drill-2", () => ({ text: "second secret" }));
+  assert.deepEqual(readable(), ["notes.json"]);
+  assert.deepEqual(documents(), [{ text: "first secret" }, { text: "second secret" }]);
+  for (key of [new Uint8Array(32), undefined]) assert.deepEqual(documents(), []);
+  assert.match(JSON.stringify(warnings.at(-1)), /encrypted with a key that the console does not have/);
 });
 
 test("each of the last 100 debriefs keeps its link after later incidents and restarts", async (context) => {
@@ -107,8 +142,8 @@ test("each of the last 100 debriefs keeps its link after later incidents and res
       description: "",
       seed,
       places: [],
-      began: 0,
-      ended: 1,
+      began: seed,
+      ended: seed + 1,
       isCleanedUp: true,
       seconds: [],
       notes: [],
@@ -128,11 +163,9 @@ test("each of the last 100 debriefs keeps its link after later incidents and res
   assert.match(String(await api("incident/debriefs/incident-2.md")), /^# Debrief: own, seed 2\n/);
   assert.equal(((await api("incident/debriefs/incident-2")) as EndedView).debrief.seed, 2);
   assert.equal(await api("incident/debrief"), await api("incident/debriefs/incident-101.md"));
-  for (const file of ["incident-1", "incident-1.md", "incident-2.html", ""]) {
-    assert.deepEqual(await api(`incident/debriefs/${file}`), {
-      error: "There is no such debrief; the console keeps the last 100.",
-    });
-  }
+  const errorOf = async (file: string) => ((await api(`incident/debriefs/${file}`)) as { error: string }).error;
+  for (const file of ["incident-1", "incident-1.md"]) assert.match(await errorOf(file), /keeps only the last 100/);
+  for (const file of ["incident-2.html", ""]) assert.match(await errorOf(file), /no id of an incident/);
 });
 
 test("a damaged file is logged, and the console starts without it", async (context) => {

@@ -64,6 +64,12 @@ const archive: Rule = {
   ],
 };
 
+const history: Rule = {
+  name: /^history$/,
+  inside: [{ name: /^(timeline|incident|(drill|debrief|experiment)-[\w-]+)\.json(\.new)?$/, isOwn: isHistoryFile }],
+  followsLink: true,
+};
+
 const pidFile: Rule = {
   name: new RegExp(`^${processName}\\.pid$`),
   isOwn: (path) => /^\d*\n?$/.test(startOfFile(path) ?? "-"),
@@ -88,7 +94,7 @@ export function deleteLocalCluster(directory: string): readonly string[] {
     { name: /^cluster\.json(\.new)?$/ },
   ]);
   const records = join(directory, recordsFolderName);
-  removeOwnEntries(records, [{ name: /^credentials$/, isOwn: (path) => startOfFile(path) === "" }]);
+  removeOwnEntries(records, [{ name: /^credentials$/, isOwn: (path) => startOfFile(path) === "" }, history]);
   if (existsSync(records) && readdirSync(records).length === 1) {
     removeOwnEntries(records, [{ name: /^\.gitignore$/, isOwn: (path) => startOfFile(path) === recordsIgnoreText }]);
     removeIfEmpty(records);
@@ -142,6 +148,11 @@ function logRuleOf(directory: string): Rule {
     name: new RegExp(`^${processName}\\.log(\\.1)?$`),
     isOwn: (path) => planned.has(path.replace(/\.1$/, "")) || logStart.test(startOfFile(path) ?? "-"),
   };
+}
+
+/** The file may be encrypted, or empty after a power cut. */
+function isHistoryFile(path: string): boolean {
+  return /^(\{"version":\d+,"number":|AZE1|\0|$)/.test(startOfFile(path) ?? "-");
 }
 
 /** Returns whether the file is the generated authority, its key, or a certificate that it has issued. */

@@ -95,7 +95,7 @@ const defaultQuietMs = 120_000;
 /** How long a start leaves injected faults in place, to see whether the cluster serves clients despite them. */
 const faultGraceMs = 5_000;
 const portAttemptsMax = 4;
-/** The settings that the processes inherit as environment variables, and that cluster.json must therefore record. */
+/** The settings that the processes inherit as environment variables, and that the plan must therefore know. */
 const inheritedFlags = {
   "strict-tls": { kind: "text" },
   "strict-signatures": { kind: "boolean" },
@@ -103,6 +103,7 @@ const inheritedFlags = {
   login: { kind: "text" },
   "guest-login": { kind: "text" },
   "no-login": { kind: "boolean" },
+  history: { kind: "text" },
 } as const;
 
 export async function startLocalCluster(options: StartOptions): Promise<StartedCluster> {
@@ -254,6 +255,7 @@ async function startAfresh(options: StartOptions, last: LocalCluster | undefined
         topology,
         ports,
         inherited,
+        inheritsHistory: variables.history !== "",
         options: { ...merged, strictSignatures },
         sources: options.sources ?? root,
         node: process.execPath,

@@ -71,6 +71,8 @@ export function hasEmptyPlan(directory: string): boolean {
 export function writeLocalCluster(directory: string, cluster: LocalCluster): void {
   makeFolders(join(directory, "logs"));
   keepKeysFromGit(directory, cluster);
+  // The console keeps its history there.
+  if (cluster.inMemory !== true) makeRecordsFolder(directory);
   for (const region of ["", ...regionNamesOf(cluster).slice(1)]) {
     makeFolders(archivePath(directory, region));
     keepToOwner(archivePath(directory, region));

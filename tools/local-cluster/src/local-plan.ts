@@ -2,6 +2,7 @@
 // plan is saved there as cluster.json. The host agent (the supervisor) starts the processes from it, and the `azimuth`
 // command finds the cluster by it. process-specs.ts builds the command lines.
 import { join } from "node:path";
+import { recordsFolderName } from "@azimuth/foundation/disk/real-own-files.ts";
 import type { PortTls } from "@azimuth/foundation/tls/tls-flags.ts";
 import type { ProcessSpec } from "@azimuth/host-agent/processes.ts";
 import { defaultZones, nodesPerZoneOf, planRegion, type RegionTopology } from "@azimuth/model/topology.ts";
@@ -69,6 +70,8 @@ export interface PlanInput {
   readonly ports: LocalPorts;
   readonly tls?: PortTls;
   readonly inherited?: Inherited;
+  /** Whether the console inherits the folder of its history from AZIMUTH_HISTORY. */
+  readonly inheritsHistory?: boolean;
   /** Whether the agent restarts processes that exit unexpectedly; "on-crash" by default. */
   readonly restart?: ProcessSpec["restart"] | undefined;
 }
@@ -168,7 +171,13 @@ export function planLocalCluster(input: PlanInput): LocalCluster {
     ...(regions === undefined
       ? []
       : [gatewaySpec(endpointAddress(options, ports.endpoint), regions, options, startingFlag(input))]),
-    consoleSpec({ ...members, listen, cluster: input.cluster, plan: join(input.directory, "cluster.json") }),
+    consoleSpec({
+      ...members,
+      listen,
+      cluster: input.cluster,
+      plan: join(input.directory, "cluster.json"),
+      storageArguments: historyArguments(input),
+    }),
   ];
   const received = clusterOptions.filter(
     ({ name, processes }) => processes.length > 0 && deployment.options[name] !== undefined,
@@ -215,6 +224,11 @@ export function keyReference(directory: string): string {
   return join(directory, "key-reference");
 }
 
+/** Returns the folder of the console's timeline and reports. Git ignores it, and no file of the user's has its name. */
+export function historyFolder(directory: string): string {
+  return join(directory, recordsFolderName, "history");
+}
+
 /** Returns the file that keeps the endpoint's ports closed until the tables of --tables exist. */
 export function startingFile(directory: string): string {
   return join(directory, "creating-tables");
@@ -254,6 +268,15 @@ export function tlsFlag(tls: PortTls | undefined): readonly string[] {
 /** Returns the folder in which a region keeps its backups without `--archive`. `region` is "" for the first. */
 export function archivePath(directory: string, region = ""): string {
   return join(directory, region, archiveFolder);
+}
+
+function historyArguments({ options, directory, inheritsHistory }: PlanInput): readonly string[] {
+  if (options.inMemory === true) return [];
+  return [
+    "--key-reference",
+    keyReference(directory),
+    ...(inheritsHistory ? [] : ["--history", historyFolder(directory)]),
+  ];
 }
 
 function startingFlag({ options, directory }: PlanInput): readonly string[] {

@@ -48,6 +48,8 @@ export interface ConsoleSettings extends RegionalMembers {
   readonly listen: string;
   readonly agents: readonly string[];
   readonly plan: string;
+  /** Additional arguments that tell the console where its history and the encryption key are. */
+  readonly storageArguments: readonly string[];
 }
 
 export interface ServiceSpec {
@@ -173,6 +175,7 @@ export function consoleSpec(settings: ConsoleSettings): ServiceSpec {
       agents.join(","),
       "--plan",
       plan,
+      ...settings.storageArguments,
       ...(regions === undefined
         ? []
         : ["--region-endpoints", formatRegionEndpoints(regions), "--further-members", formatMembers(furtherNodes)]),

@@ -24,6 +24,13 @@ process from the flags below. The flags of nodes and routers omit the release's 
 {{- toJson $options -}}
 {{- end -}}
 
+{{/* The settings of the console's volume as JSON. An upgrade with --reuse-values may lack them. */}}
+{{- define "azimuth.consoleStorage" -}}
+{{- $given := .Values.console.storage | default dict -}}
+{{- $className := $given.className | default .Values.nodes.storage.className -}}
+{{- dict "enabled" (dig "enabled" true $given) "size" ($given.size | default "1Gi") "className" $className | toJson -}}
+{{- end -}}
+
 {{/* The metadata of a pod. Takes a dict: root, component, and optionally zone and metricsPort. */}}
 {{- define "azimuth.podMetadata" -}}
 {{- $values := .root.Values -}}
@@ -50,6 +57,8 @@ Takes a dict: root, role, resources, and optionally flags (a list).
 {{- $isPublic := has .role (list "router" "console") -}}
 {{- $isClient := has .role (list "console" "test") -}}
 {{- $hasData := not $isClient -}}
+{{- $hasHistory := and (eq .role "console") (include "azimuth.consoleStorage" $root | fromJson).enabled -}}
+{{- $hasKey := and (or $hasData $hasHistory) $values.encryption.existingSecret -}}
 {{- /* The hook gets all of the user's Secrets, so that a missing Secret or key fails it before any pod changes. */ -}}
 {{- $isHook := eq .role "before-upgrade" -}}
 {{- $hasPublicTls := or (and $isPublic $endpointSecret) (and $isHook $values.tls.endpointSecret) -}}
@@ -79,8 +88,11 @@ volumes:
       secretName: {{ quote $endpointSecret }}
       items: [{key: tls.crt, path: tls.crt}, {key: tls.key, path: tls.key}]
   {{- end }}
-  {{- if and $hasData $values.encryption.existingSecret }}
+  {{- if $hasKey }}
   - {name: encryption, secret: {secretName: {{ quote $values.encryption.existingSecret }}}}
+  {{- end }}
+  {{- if $hasHistory }}
+  - {name: data, persistentVolumeClaim: {claimName: {{ printf "%s-console" $name | quote }}}}
   {{- end }}
   {{- if $hasVolume }}
   - name: shared
@@ -102,6 +114,11 @@ containers:
       {{- if ne .role "console" }}
       {{- /* Kubernetes expands $(NAME) in arguments, and reads $$ as $. */}}
       - {{ printf "--options=%s" (include "azimuth.options" $root) | replace "$" "$$" | quote }}
+      {{- else if $hasKey }}
+      - '--options={"keyFile":"/secrets/encryption/key"}'
+      {{- end }}
+      {{- if $hasHistory }}
+      - --history=/data/history
       {{- end }}
       {{- if ne .role "test" }}
       - --tls=/secrets/member-tls
@@ -156,13 +173,13 @@ containers:
       {{- if or (eq .role "test") $hasPublicTls }}
       - {name: public-tls, mountPath: /secrets/public-tls, readOnly: true}
       {{- end }}
-      {{- if and $hasData $values.encryption.existingSecret }}
+      {{- if $hasKey }}
       - {name: encryption, mountPath: /secrets/encryption, readOnly: true}
       {{- end }}
       {{- if $hasVolume }}
       - {name: shared, mountPath: /shared}
       {{- end }}
-      {{- if eq .role "node" }}
+      {{- if or (eq .role "node") $hasHistory }}
       - {name: data, mountPath: /data}
       {{- end }}
     resources: {{ toJson .resources }}

@@ -3,7 +3,7 @@ kind: Deployment
 metadata:
   {{- include "azimuth.metadata" (list . "-console") | nindent 2 }}
 spec:
-  # The timeline and the running drills are in the console's memory, so there is only one.
+  # The running drills are in the console's memory, and the history is on its volume, so there is only one.
   replicas: 1
   strategy: {type: Recreate}
   selector:
@@ -25,3 +25,20 @@ spec:
             httpGet: {path: /health, port: console}
             timeoutSeconds: 5
             failureThreshold: 6
+{{- $storage := include "azimuth.consoleStorage" . | fromJson }}
+{{- if $storage.enabled }}
+---
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  {{- include "azimuth.metadata" (list . "-console") | nindent 2 }}
+  annotations:
+    # The reports outlive the release, as the nodes' volumes do.
+    helm.sh/resource-policy: keep
+spec:
+  accessModes: [ReadWriteOnce]
+  {{- with $storage.className }}
+  storageClassName: {{ quote . }}
+  {{- end }}
+  resources: {requests: {storage: {{ quote $storage.size }}}}
+{{- end }}

@@ -1,4 +1,4 @@
-// The documents in which a console keeps its timeline and its reports, so that they survive a recreated container. They
+// The documents in which a console keeps its timeline and its reports, so that they survive a restart. They
 // are a convenience: a document that cannot be read or written is logged, and the console runs without it.
 
 export interface HistoryStore {

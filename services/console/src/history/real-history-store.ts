@@ -3,10 +3,15 @@
 //
 // The console trusts what it restores, and saves it again, so a damaged document would fail its polls permanently. The
 // checksum keeps such a document out. It covers the name, so that a copy of a file is not restored as well.
+//
+// Reports and events quote keys and items, so in an encrypted cluster each file is an envelope under the cluster key.
+// A running cluster can get a key, and the console encrypts its older files when it first finds one.
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { crc32 } from "node:zlib";
 import type { Logger } from "@azimuth/foundation/logger.ts";
+import type { Random } from "@azimuth/foundation/random.ts";
+import { isSealed, seal, unseal } from "@azimuth/storage/encryption/envelope.ts";
 import type { HistoryStore } from "./history-store.ts";
 
 interface StoredFile<Document> {
@@ -16,10 +21,22 @@ interface StoredFile<Document> {
   readonly document: Document;
 }
 
+export interface HistoryEncryption {
+  /** Returns the cluster key, if there is one. It throws if the key cannot be read, and nothing is written then. */
+  readonly key: () => { readonly key: Uint8Array } | undefined;
+  readonly random: Random;
+}
+
 const version = 1;
 const extension = ".json";
+/** The start of a file that the console has written without a key. The folder may have other files too. */
+const fileStart = `{"version":${version},"number":`;
 
-export function openHistoryStore(folder: string, log: Pick<Logger, "warn">): HistoryStore {
+export function openHistoryStore(
+  folder: string,
+  log: Pick<Logger, "warn">,
+  encryption?: HistoryEncryption,
+): HistoryStore {
   const numberByName = new Map<string, number>();
   /** The files whose last operation failed. Each is logged once, because the timeline is saved every few seconds. */
   const failing = new Set<string>();
@@ -35,16 +52,29 @@ export function openHistoryStore(folder: string, log: Pick<Logger, "warn">): His
       return undefined;
     }
   };
-  attempt(folder, () => mkdirSync(folder, { recursive: true }));
+  const namesWith = (prefix: string): readonly string[] =>
+    (attempt(folder, () => readdirSync(folder)) ?? [])
+      .filter((file) => file.startsWith(prefix) && file.endsWith(extension))
+      .map((file) => file.slice(0, -extension.length));
+  let isConverted = false;
+  const maybeConvert = (): void => {
+    if (isConverted || attempt("the cluster key", () => encryption?.key()) === undefined) return;
+    isConverted = true;
+    for (const path of namesWith("").map(pathOf)) {
+      attempt(path, () => {
+        const content = readFileSync(path);
+        if (content.subarray(0, fileStart.length).toString() === fileStart) writeContent(path, content, encryption);
+      });
+    }
+  };
+  attempt(folder, () => mkdirSync(folder, { recursive: true, mode: 0o700 }));
+  maybeConvert();
   return {
     load<Document>(prefix: string, restore: (document: Document) => void) {
-      const names = (attempt(folder, () => readdirSync(folder)) ?? [])
-        .filter((file) => file.startsWith(prefix) && file.endsWith(extension))
-        .map((file) => file.slice(0, -extension.length));
-      const files = names.flatMap(
+      const files = namesWith(prefix).flatMap(
         (name) =>
           attempt(pathOf(name), () => {
-            const file = JSON.parse(readFileSync(pathOf(name), "utf8").replace(/^\uFEFF/, "")) as StoredFile<Document>;
+            const file = JSON.parse(readText(pathOf(name), encryption)) as StoredFile<Document>;
             if (file.version !== version) throw new Error(`The file does not have version ${version}.`);
             if (file.checksum !== checksumOf(name, file.document)) throw new Error("The file has a wrong checksum.");
             return { ...file, name };
@@ -56,13 +86,13 @@ export function openHistoryStore(folder: string, log: Pick<Logger, "warn">): His
       }
     },
     save(name, build) {
+      maybeConvert();
       const number = numberByName.get(name) ?? Math.max(0, ...numberByName.values()) + 1;
       numberByName.set(name, number);
       attempt(pathOf(name), () => {
         const document = build();
         const file: StoredFile<object> = { version, number, checksum: checksumOf(name, document), document };
-        writeFileSync(`${pathOf(name)}.new`, JSON.stringify(file), { mode: 0o600 });
-        renameSync(`${pathOf(name)}.new`, pathOf(name));
+        writeContent(pathOf(name), Buffer.from(JSON.stringify(file)), encryption);
       });
     },
     remove(name) {
@@ -70,6 +100,26 @@ export function openHistoryStore(folder: string, log: Pick<Logger, "warn">): His
       attempt(pathOf(name), () => rmSync(pathOf(name), { force: true }));
     },
   };
+}
+
+function readText(path: string, encryption: HistoryEncryption | undefined): string {
+  const stored = readFileSync(path);
+  const key = isSealed(stored) ? encryption?.key()?.key : undefined;
+  const content = isSealed(stored) ? key && unseal(stored, { key, label: labelOf(path) }) : stored;
+  if (content === undefined) throw new Error("The file is encrypted with a key that the console does not have.");
+  // The decoder drops a byte order mark.
+  return new TextDecoder().decode(content);
+}
+
+function writeContent(path: string, content: Uint8Array, encryption: HistoryEncryption | undefined): void {
+  const key = encryption?.key()?.key;
+  const stored = encryption && key ? seal(content, { key, label: labelOf(path) }, encryption.random) : content;
+  writeFileSync(`${path}.new`, stored, { mode: 0o600 });
+  renameSync(`${path}.new`, path);
+}
+
+function labelOf(path: string): string {
+  return `history/${basename(path)}`;
 }
 
 function checksumOf(name: string, document: unknown): number {

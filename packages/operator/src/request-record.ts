@@ -21,6 +21,8 @@ export const controlAgent = "azimuth-control";
 export const consoleAgent = "azimuth-console";
 /** The name with which a verdict's own reads follow "azimuth-drill" in their user agent. */
 export const checkerName = "judge";
+/** The end of the user agent with which a load prepares its tables and checks its invariants. */
+export const auditorSuffix = "-auditor";
 /** The user agents of Azimuth's own tools. They are not applications, and endpoint faults never select them. */
 export const ownAgents: readonly string[] = [consoleAgent, controlAgent, `azimuth-drill ${checkerName}`];
 

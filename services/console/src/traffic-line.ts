@@ -10,7 +10,7 @@ import { estimateClockOffset } from "@azimuth/drills/evidence/traffic/router-clo
 import type { UnansweredCall } from "@azimuth/runs/loads/service-client.ts";
 import { percentileOf } from "@azimuth/runs/measures/percentile.ts";
 import { recentSeconds, type RecentTraffic } from "@azimuth/operator/availability/assess-availability.ts";
-import { ownAgents, type BriefRequests, type RequestRecord } from "@azimuth/operator/request-record.ts";
+import { auditorSuffix, ownAgents, type BriefRequests, type RequestRecord } from "@azimuth/operator/request-record.ts";
 import { singleItemOperations, slowPercent, slowRequestMs } from "@azimuth/operator/availability/slow-requests.ts";
 import type { TimeBucket } from "@azimuth/runs/report/timeline.ts";
 
@@ -298,8 +298,10 @@ export class TrafficLine {
   }
 }
 
+/** A verdict omits the calls with which a load prepares and checks its data, and so does the timeline. */
 function isApplication(client: string): boolean {
-  return !ownAgents.some((agent) => client.includes(agent));
+  const isAuditor = client.includes("azimuth-drill ") && client.endsWith(auditorSuffix);
+  return !isAuditor && !ownAgents.some((agent) => client.includes(agent));
 }
 
 function countSuccess(second: Second, ended: number): void {

@@ -4,6 +4,7 @@
 import { assert } from "@azimuth/foundation/assert.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import { Ending, sleep } from "@azimuth/harness/sleep.ts";
+import { auditorSuffix } from "@azimuth/operator/request-record.ts";
 import type { Service } from "@azimuth/operator/signed-client.ts";
 import {
   isRegularRejection,
@@ -63,7 +64,7 @@ export class LoadRunner implements RunningLoad {
     this.#options = options;
     this.#profile = profileOf(spec);
     this.#load = definition.create({ clock: deps.clock, random }, plan, spec);
-    this.#auditor = new ServiceClient(deps, service, `${spec.name}-auditor`);
+    this.#auditor = new ServiceClient(deps, service, spec.name + auditorSuffix);
   }
 
   get tables(): Tables {

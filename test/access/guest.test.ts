@@ -195,8 +195,11 @@ test(
     page.on("response", (response) => void (response.status() === 403 && errors.push(response.url())));
     const shown = (selector: string) => page.locator(`${selector} >> visible=true`).allInnerTexts();
     // Chromium resolves every name under localhost to loopback.
-    const response = await page.goto(`http://${guest}@class.localhost:${cluster.ports.console}/`);
-    assert.equal(response?.headers()["content-encoding"], "gzip");
+    const [script] = await Promise.all([
+      page.waitForResponse("**/page.js"),
+      page.goto(`http://${guest}@class.localhost:${cluster.ports.console}/`),
+    ]);
+    assert.equal(script.headers()["content-encoding"], "gzip");
     await page.locator("#faults").getByText("for keys with …").waitFor();
     assert.equal(await page.innerText("#endpoint"), `Endpoint http://class.localhost:${cluster.ports.endpoint}`);
     assert.deepEqual(await shown("nav a"), ["Lab", "Incident", "Cluster", "Signals", "Partitions", "Ring"]);

@@ -211,11 +211,9 @@ export class DrillManager {
   /** Returns the reason why the cluster's regions do not suffice for a drill, if they do not. */
   #regionsRefusal(drill: Drill): { readonly refusal: string } | undefined {
     const [needed, count] = [suggestRegions(drill), this.#cluster.regions?.length ?? 1];
-    return needed.length <= count
-      ? undefined
-      : {
-          refusal: `This drill needs ${needed.length} regions, and the cluster has ${count}: start one with --regions ${needed.join(",")}.`,
-        };
+    if (needed.length <= count) return undefined;
+    const remedy = `start one with --regions ${needed.join(",")}`;
+    return { refusal: `This drill needs ${needed.length} regions, and the cluster has ${count}: ${remedy}.` };
   }
 
   #claim(name: string): ReturnType<typeof claimCluster> {

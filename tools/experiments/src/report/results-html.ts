@@ -62,15 +62,15 @@ ${measuresPart(results, measureNames, `${below}${listHtml(notes)}`)}`;
 /** Puts the HTML of a simulation's report between its title and its file. */
 export function reportPage(results: AnyResults, source: string, body: string): string {
   const { seed, repeat } = results;
-  const finished = results.problems[0]?.startsWith(stoppedStart)
-    ? `the ${runsText(results.runs.length)} of this report, and those that were stopped`
-    : undefined;
+  const effect = results.problems[0]?.startsWith(stoppedStart)
+    ? `performs the ${runsText(results.runs.length)} of this report, and those that were stopped`
+    : "gives the same figures again";
   // The capacity model's own part begins with the answer of each run.
   return sweepPage(
     results,
     `${"model" in results ? answerHtml(results) : ""}${body}
 <h2>The file</h2>
-<p><code>azimuth simulate FILE --seed ${seed} --repeat ${repeat}</code> ${finished === undefined ? "gives the same figures again" : `performs ${finished}`}.</p>
+<p><code>azimuth simulate FILE --seed ${seed} --repeat ${repeat}</code> ${effect}.</p>
 <pre class="fix">${escaped(source)}</pre>`,
     `${runStyle}${explanationStyle}`,
   );

@@ -44,7 +44,12 @@ export function chartSchema(): string {
       resources: anyObject,
     }),
     routers: record({ count: integer(1, routersMax), service, resources: anyObject }),
-    console: record({ existingSecret, service, resources: anyObject }),
+    console: record({
+      existingSecret,
+      storage: record({ enabled: flag, size: quantity, className: text }),
+      service,
+      resources: anyObject,
+    }),
     hooks: record({ resources: anyObject }),
     credentials: record({ existingSecret }),
     tls: record({ memberSecret: text, endpointSecret: text, authoritySecret: text, extraNames: list(hostName) }),

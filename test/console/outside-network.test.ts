@@ -10,7 +10,7 @@ import { parseMembers } from "@azimuth/operator/members.ts";
 import { isolated, modelStatus, type Damage } from "../../packages/operator/test/model-cluster.ts";
 import { ClusterLogger } from "@azimuth/console/health/cluster-logger.ts";
 import { FaultHistoryReader } from "@azimuth/console/fault-history.ts";
-import { OutsideFaultLog } from "@azimuth/console/outside-fault-log.ts";
+import { OutsideFaultLog } from "@azimuth/console/outside/outside-fault-log.ts";
 import { EndpointWatch } from "@azimuth/console/outside/endpoint-watch.ts";
 import { pictureOf } from "@azimuth/console/page/cluster/picture.ts";
 import { linksOf, zoneState } from "@azimuth/console/page/cluster/topology.ts";

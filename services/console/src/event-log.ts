@@ -19,7 +19,7 @@ import { requestDeadlineMs } from "@azimuth/operator/availability/impairment.ts"
 import type { ClusterStatus, NodeState, ProcessView } from "@azimuth/operator/cluster-status.ts";
 import { stopsProcesses, type OutsideFault } from "@azimuth/faults/outside-fault.ts";
 import { isInstanceName } from "@azimuth/zonal-service/instances/placement.ts";
-import { DamageEvents } from "./damage-events.ts";
+import { DamageEvents } from "./health/damage-events.ts";
 import { OperationLog, type OperationEvent } from "./operations/operation-log.ts";
 import type { TrafficSum } from "./traffic-line.ts";
 

@@ -15,7 +15,7 @@ import type { FetchJson, FetchResult } from "@azimuth/operator/http.ts";
 import { fieldOf, listAt, numberAt, stringAt } from "@azimuth/operator/json-fields.ts";
 import type { Member } from "@azimuth/operator/members.ts";
 import type { OutsideFault } from "@azimuth/faults/outside-fault.ts";
-import { OutsideFaultLog } from "./outside-fault-log.ts";
+import { OutsideFaultLog } from "./outside/outside-fault-log.ts";
 import { Starvation } from "./outside/starvation.ts";
 
 export interface HostWatchDeps {

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parseMembers } from "@azimuth/operator/members.ts";
-import { OutsideFaultLog } from "../src/outside-fault-log.ts";
+import { OutsideFaultLog } from "../src/outside/outside-fault-log.ts";
 
 const members = parseMembers("node-2=az-2=node-2:2,node-5=az-2=node-5:2,router-2=az-2=router-2:2,node-3=az-3=node-3:2");
 

@@ -7,7 +7,7 @@ import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { ClusterWatch } from "../cluster-watch.ts";
 import type { SavedEvents } from "../event-log.ts";
 import type { SavedCursors } from "../event-reader.ts";
-import type { OutsideFaultLog } from "../outside-fault-log.ts";
+import type { OutsideFaultLog } from "../outside/outside-fault-log.ts";
 import type { SavedTraffic } from "../traffic-line.ts";
 import type { HistoryStore } from "./history-store.ts";
 

@@ -8,7 +8,7 @@ import type { Logger } from "@azimuth/foundation/logger.ts";
 import type { EndpointHealth } from "@azimuth/operator/availability/assess-availability.ts";
 import type { FetchJson } from "@azimuth/operator/http.ts";
 import type { Member } from "@azimuth/operator/members.ts";
-import type { OutsideFaultLog } from "../outside-fault-log.ts";
+import type { OutsideFaultLog } from "./outside-fault-log.ts";
 
 export interface EndpointWatchDeps {
   readonly clock: Clock;

@@ -9,7 +9,7 @@ import type { OutsideFault } from "@azimuth/faults/outside-fault.ts";
 import type { BrokenLink, ClusterStatus } from "@azimuth/operator/cluster-status.ts";
 import { reconnectMsMax } from "@azimuth/operator/status/absences.ts";
 import { defaultTransportLimits } from "@azimuth/rpc/limits.ts";
-import type { OutsideFaultLog } from "../outside-fault-log.ts";
+import type { OutsideFaultLog } from "./outside-fault-log.ts";
 import { explainLinks, type Ends, type Place } from "./explain-links.ts";
 
 /** A status makes a process reopen its lost connections, so one that is merely unused is open again by then. */

@@ -15,12 +15,12 @@ import { moveLeader } from "@azimuth/operator/operations/move-leader.ts";
 import { requestScrub } from "@azimuth/operator/scrub/request-scrub.ts";
 import { listFaults } from "@azimuth/operator/send-fault.ts";
 import { splitPartition } from "@azimuth/operator/split-partition.ts";
-import type { Handlers } from "./api/routes.ts";
-import type { ClusterWatch } from "./cluster-watch.ts";
-import type { HostWatch } from "./host-watch.ts";
-import type { IncidentManager } from "./incident/incident-manager.ts";
-import { withReachableEndpoints } from "./sharing/reachable-endpoints.ts";
-import type { SignalWatch } from "./signals/signal-watch.ts";
+import type { Handlers } from "../api/routes.ts";
+import type { ClusterWatch } from "../cluster-watch.ts";
+import type { HostWatch } from "../host-watch.ts";
+import type { IncidentManager } from "../incident/incident-manager.ts";
+import { withReachableEndpoints } from "../sharing/reachable-endpoints.ts";
+import type { SignalWatch } from "../signals/signal-watch.ts";
 
 interface ClusterHandlerDeps {
   readonly clock: Clock;

@@ -1,9 +1,9 @@
 // Serves the routes of drills, experiments and the tour (api/run-routes.ts).
 import { failure, ok } from "@azimuth/operator/http.ts";
-import type { Handlers } from "./api/routes.ts";
-import type { DrillManager } from "./drill-manager.ts";
-import type { ExperimentManager } from "./experiments/experiment-manager.ts";
-import type { Tour } from "./tour/tour.ts";
+import type { Handlers } from "../api/routes.ts";
+import type { DrillManager } from "../drill-manager.ts";
+import type { ExperimentManager } from "../experiments/experiment-manager.ts";
+import type { Tour } from "../tour/tour.ts";
 
 interface RunHandlerDeps {
   readonly drills: DrillManager;

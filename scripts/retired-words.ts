@@ -47,7 +47,10 @@ const exceptions: readonly (readonly [paths: RegExp, words: RegExp])[] = [
   [/retired-words|legacy-names|legacy-drills|^test\/upgrade\/|^CHANGELOG/, /./],
   // The `wish` of a stored export or import job, the control command NodeWish, and the library's type FaultWish.
   [/transfers\/|import-table\.test|node-(actions?|request)|cluster\/src\/control\/|decide\/decide/, /^wish$/],
-  [/cluster-client|departures|maintenance-commands|console\.test|published-types/, /^wish$/],
+  [
+    /cluster-client|departures|maintenance-commands|console\.test|cluster-routes|test\/routes\.test|published-types/,
+    /^wish$/,
+  ],
   // The member `patienceMs` of control commands and transaction locks.
   [/^packages\/(control-plane|cluster|partition)\/|table-(commands|requests)|run-export/, /^patience$/],
   // JSON members of the request log, of a response fault and of a host agent's process list.

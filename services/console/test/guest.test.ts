@@ -129,8 +129,8 @@ test("a member that is added to a response does not reach a guest until it is li
   }
 });
 
-// The type check fails if one of these mistakes compiles.
-export const mistakes: readonly Projection<{ name: string; added?: string; inner: { key: string } }>[] = [
+// The type check fails if one of these errors compiles.
+export const typeErrors: readonly Projection<{ name: string; added?: string; inner: { key: string } }>[] = [
   only("name", { added: hidden, inner: only("", { key: () => "…" }) }),
   // @ts-expect-error There is no decision on `added`.
   only("name", { inner: only("key") }),

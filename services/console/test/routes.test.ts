@@ -80,8 +80,8 @@ test("null counts as absent, a former name still works, and a newer client's mem
   );
 });
 
-// The type check fails if one of these mistakes compiles.
-export function mistakes(others: Omit<Handlers, "GET /api/history">): readonly Partial<Handlers>[] {
+// The type check fails if one of these errors compiles.
+export function typeErrors(others: Omit<Handlers, "GET /api/history">): readonly Partial<Handlers>[] {
   // @ts-expect-error A handler is missing.
   const incomplete: Handlers = others;
   return [

@@ -21,6 +21,7 @@ export const nothing = v.undefined();
 export const restOfPath = v.string();
 export const flag = v.boolean("true or false");
 export const anyText = v.string("a string");
+/** An object that is passed on as it is. Valibot's own schemas drop members with names such as `constructor`. */
 export const anyObject = satisfying((value): value is object => isJson(value), "an object");
 export const text = satisfying(
   (value): value is string => typeof value === "string" && value !== "" && value.length <= textLengthMax,

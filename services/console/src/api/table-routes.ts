@@ -2,13 +2,7 @@
 import * as v from "valibot";
 import { largeBodyBytesMax, readOperations, writeOperations } from "./dynamodb-requests.ts";
 import { action, json, query } from "./route.ts";
-import { anyText, members, oneOf, satisfying, text } from "./schemas.ts";
-
-/** Passes an object on as it is. Valibot's own schemas drop members with names such as `constructor`. */
-const object = satisfying(
-  (value): value is object => typeof value === "object" && value !== null && !Array.isArray(value),
-  "an object",
-);
+import { anyObject, anyText, members, oneOf, text } from "./schemas.ts";
 
 const response = json<Readonly<Record<string, unknown>>>();
 
@@ -17,14 +11,14 @@ export const tableRoutes = {
   "POST /api/requests": action({
     request: members({
       operation: oneOf([...readOperations, ...writeOperations]),
-      input: object,
+      input: anyObject,
       region: v.optional(text),
     }),
     response,
   }),
   /** The same for a request that changes nothing. A PartiQL statement must be a SELECT. */
   "POST /api/requests/read": query({
-    request: members({ operation: oneOf(readOperations), input: object, region: v.optional(text) }),
+    request: members({ operation: oneOf(readOperations), input: anyObject, region: v.optional(text) }),
     response,
   }),
   /** Formats items as `azimuth export` does. The columns of `keys` come first. */
@@ -32,7 +26,7 @@ export const tableRoutes = {
     request: members({
       format: oneOf(["csv", "json"]),
       keys: v.array(anyText, "a list of names"),
-      items: v.array(object, "a list of items"),
+      items: v.array(anyObject, "a list of items"),
     }),
     response: json<{ readonly text: string }>(),
   }),

@@ -16,7 +16,6 @@ import { classifyResponse, sendSigned, type Service, type SignedRequest } from "
 import { consoleAgent } from "@azimuth/operator/request-record.ts";
 import { parseStatement } from "@azimuth/partiql/statement-parser.ts";
 import type { ReadOperation } from "./api/dynamodb-requests.ts";
-import type { RequestOf } from "./api/routes.ts";
 
 export interface AccessDeps {
   readonly clock: Clock;
@@ -36,7 +35,12 @@ export interface AccessConfig {
   readonly endpointPort?: number | undefined;
 }
 
-type PageRequest = RequestOf<"POST /api/requests">;
+interface PageRequest {
+  readonly operation: string;
+  readonly input: object;
+  /** The region, by default the first. */
+  readonly region?: string | undefined;
+}
 
 interface Opened {
   readonly service: Service;

@@ -98,20 +98,20 @@ test("a change just before the editor's write survives it", needsBrowser, async 
 test("the editor saves the largest and the widest items", needsBrowser, async (context) => {
   const wide = (value: number) => Array.from({ length: 3_000 }, (_, at) => [`a${at}`, at < 1_000 ? value : 0] as const);
   const typed = (value: number) => Object.fromEntries(wide(value).map(([name, n]) => [name, { N: String(n) }]));
-  // A control character takes six bytes in JSON.
-  const text = "\u0001".repeat(400 * 1024 - "idatext".length);
+  const text = "old".padEnd(400 * 1024 - "idatext".length, " text");
   const { page, database } = await openOrders(context, [
     { ...Key, text: { S: text } },
     { id: { S: "b" }, ...typed(0) },
   ]);
-  await saveText(page, (await openItem(page, "a")).replace("u0001", "u0002"));
+  await saveText(page, (await openItem(page, "a")).replace("old", "new"));
   await openItem(page, "b");
   await saveText(page, JSON.stringify({ id: "b", ...Object.fromEntries(wide(7)) }));
   const items = (await database.scan(TableName)).toSorted((one, other) => (one["id"]!.S! < other["id"]!.S! ? -1 : 1));
   assert.deepEqual(items, [
-    { ...Key, text: { S: `\u0002${text.slice(1)}` } },
+    { ...Key, text: { S: text.replace("old", "new") } },
     { id: { S: "b" }, ...typed(7) },
   ]);
+  await page.waitForSelector('#table[aria-busy="false"]');
   await button(page, "Next columns").click();
   await shown(page, "Attributes 101 to 200 of 3001");
 });

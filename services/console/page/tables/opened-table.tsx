@@ -116,7 +116,8 @@ function KeyList({ table }: { readonly table: Table }) {
       </li>
       {indexesOf(table).map(({ IndexName, KeySchema, isGlobal, Projection, IndexStatus = "ACTIVE" }) => (
         <li key={IndexName}>
-          {isGlobal ? "Global" : "Local"} index <strong>{IndexName}</strong> by {namesOf(KeySchema).join(", ")}, with{" "}
+          {isGlobal ? "Global" : "Local"} index <strong>{IndexName}</strong>
+          {` by ${namesOf(KeySchema).join(", ")}, with `}
           {Projection.ProjectionType === "ALL"
             ? "all attributes"
             : ["the keys", ...(Projection.NonKeyAttributes ?? [])].join(", ")}

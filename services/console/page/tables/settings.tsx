@@ -1,4 +1,4 @@
-// The settings of an opened table: its global indexes, its stream and its TTL, and the buttons that empty and delete it.
+// The settings of an opened table: its global indexes, stream and TTL, and the buttons that empty and delete it.
 import { useContext, useState } from "preact/hooks";
 import { ActionError, PendingButton } from "../components/action-button.tsx";
 import { confirmed } from "../components/confirm.tsx";

@@ -8,7 +8,7 @@ import { emptyPage, readPage, type Cursor, type ResultPage } from "./read-items.
 import type { ReadRequest } from "./table-requests.ts";
 import { ConnectionContext, readerOf, useStop } from "./use-database.ts";
 
-/** The cost in read units up to which a page follows the table. Each partition that a Scan visits costs at least one. */
+/** The cost in read units up to which a page follows the table. */
 const followedUnitsMax = 16;
 const followPauseMs = 2_000;
 

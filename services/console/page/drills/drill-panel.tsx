@@ -1,4 +1,5 @@
 // The controls and the verdict of the latest drill on the Cluster page.
+import { useState } from "preact/hooks";
 import type { DrillView } from "../../src/drill-view.ts";
 import { isGuest } from "../client.ts";
 import type { Picture } from "../cluster/picture.ts";
@@ -8,6 +9,8 @@ import { outcomeOf, reportLink } from "./outcomes.ts";
 import { ServiceDrill } from "./service-drill.tsx";
 import { useStarter, type Starter } from "./start-drill.tsx";
 import "./drills.css";
+
+const openVerdictMs = 600_000;
 
 export function DrillPanel({ picture }: { readonly picture: Picture }) {
   const starter = useStarter(picture);
@@ -24,18 +27,22 @@ function ClusterDrill({ starter }: { readonly starter: Starter }) {
   const isOutdated = isImpaired || [...seenFaults, ...outsideFaults].some(({ since }) => since > (drill?.until ?? at));
   return (
     <>
-      {drill !== null && !(drill.outcome === "passed" && isOutdated) && <Verdict key={drill.id} drill={drill} />}
+      {drill !== null && !(drill.outcome === "passed" && isOutdated) && (
+        <Verdict key={drill.id} drill={drill} now={at} />
+      )}
       <StartForm starter={starter} />
     </>
   );
 }
 
-function Verdict({ drill }: { readonly drill: DrillView }) {
+function Verdict({ drill, now }: { readonly drill: DrillView; readonly now: number }) {
+  // The findings push the timeline off the screen. A terminal has already shown those of its own drill, and an old
+  // verdict may be from before a restart.
+  const [isOpen] = useState(() => drill.source !== "command line" && now - endOf(drill) < openVerdictMs);
   const { tone, words } = outcomeOf(drill);
   return (
     <div class={`verdict ${tone}`} role="status">
-      {/* The findings push the timeline off the screen, and a terminal has already shown those of its own drill. */}
-      <details open={drill.source !== "command line"}>
+      <details open={isOpen}>
         <summary>
           <h3>{`${drill.name}: ${words.toLowerCase()}`}</h3>
           {drill.results && ` (${[drill.results.service, drill.results.headline].filter(Boolean).join(": ")})`}
@@ -55,4 +62,9 @@ function Verdict({ drill }: { readonly drill: DrillView }) {
       </details>
     </div>
   );
+}
+
+/** Estimates when a drill ended. Stages that overlap make the time later. */
+function endOf({ began, stages }: DrillView): number {
+  return stages.reduce((sum, { elapsedMs }) => sum + elapsedMs, began);
 }

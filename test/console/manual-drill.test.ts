@@ -24,7 +24,7 @@ async function verdictOf(
   };
   const handler = createConsole(
     { clock, random, fetchJson, metrics: async () => "", builtInDrills: () => [], pageFiles },
-    { ...cluster.members, timeoutMs: 100, actionTimeoutMs: 100 },
+    { ...cluster.members, balancer: service.endpoint, timeoutMs: 100, actionTimeoutMs: 100 },
   );
   const failed = (error: unknown) => assert.fail(String(error));
   const server = await startHttpServer({

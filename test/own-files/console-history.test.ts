@@ -35,7 +35,10 @@ test("reports and the timeline survive a restart, are encrypted with the cluster
   await project.start();
   const restored = await timeline();
   assert.deepEqual([await call("drills/report/cli-1"), restored.faults.length], [report, 1]);
-  assert.deepEqual(restored.events[0], events[0]);
+  assert.deepEqual(
+    restored.events.find(({ id }) => id === events[0]!.id),
+    events[0],
+  );
   if (process.platform !== "win32") {
     const modes = [history, `${history}/drill-cli-1.json`].map((path) => statSync(project.at(path)).mode & 0o777);
     assert.deepEqual(modes, [0o700, 0o600]);

@@ -170,7 +170,7 @@ test("a mystery incident", needsBrowser, async (context) => {
         "{ fault: responses, effect: InternalServerError, percent: 50, target: router-1, for: 10min }",
       ),
     });
-    // The debrief ignores the last seconds, so the failures must have lasted for some.
+    // The first failure alone may not count as an effect of the fault.
     await eventually(async () => assert.match((await api<RunningView>("incident")).clients, /, [2-9]\d of the/));
     await api("incident/end", {});
     await using browser = await openBrowser();

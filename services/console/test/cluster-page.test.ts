@@ -60,7 +60,8 @@ test("the late response to a closed dialog does not close the next one", needsBr
   await page.click('button:text("Inject fault")');
   await page.keyboard.press("Escape");
   await page.click('[aria-label="More faults for az-2"]');
-  await Promise.all([page.waitForResponse("**/api/faults"), (await held.promise).continue()]);
+  const route = await held.promise;
+  await Promise.all([page.waitForResponse("**/api/faults"), route.continue()]);
   await page.waitForSelector("#faults li");
   assert.equal(await page.isVisible("#target"), true);
 });

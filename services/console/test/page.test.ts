@@ -1,7 +1,7 @@
 // The page in a real browser, on a console with a fake cluster. Skipped where there is no Chromium.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Page, Route } from "playwright-core";
+import type { Route } from "playwright-core";
 import { needsBrowser } from "./browser.ts";
 import { changeNow, openPage } from "./page-fixture.ts";
 

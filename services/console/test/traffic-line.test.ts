@@ -193,3 +193,10 @@ test("the sum of a period omits the calls that succeeded before or after it in t
   assert.equal(line.sum(9_500, 12_500).answered, 2);
   assert.equal(line.sum(9_500, 10_099).answered, 1);
 });
+
+test("the calls with which a load prepares and checks its data are not counted", () => {
+  const line = new TrafficLine();
+  const clients = ["azimuth-drill shop-auditor", "azimuth-drill shop-1", "tax-auditor"];
+  line.take(records("a", 10_000, ...clients.map((client, at) => request(at + 1, 9_100, { client }))), 10_000);
+  assert.equal(line.sum(9_000, 9_999).answered, 2);
+});

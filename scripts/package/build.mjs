@@ -198,7 +198,7 @@ async function writePages(esbuild) {
   return [...page.inputs, ...lab.inputs, ...grader.inputs];
 }
 
-/** Compiles a TypeScript module, whose types Node does not strip under node_modules, and loads it. */
+/** Compiles a TypeScript module and loads it. */
 async function loadBuilder(esbuild, source) {
   const outfile = join(target, `${basename(source, ".ts")}.cjs`);
   const entryPoints = [join(root, source)];

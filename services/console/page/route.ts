@@ -1,6 +1,5 @@
 // The URL's fragment holds the page and what is open on it, so that a link can be shared and Back works:
 // #PAGE/NAME?PARAMETERS, for example #tables/Orders.
-import { useLayoutEffect, useState } from "preact/hooks";
 
 const pageNames = [
   "overview",
@@ -23,23 +22,6 @@ export interface Route {
   /** What is open on the page, or empty. */
   readonly name: string;
   readonly parameters: Readonly<Record<string, string>>;
-}
-
-/** Returns the route of the current URL. It is a new object after each change of the fragment. */
-export function useRoute(): Route {
-  const [route, setRoute] = useState(() => parseRoute(location.hash));
-  useLayoutEffect(() => {
-    const follow = () => setRoute(parseRoute(location.hash));
-    addEventListener("hashchange", follow);
-    return () => removeEventListener("hashchange", follow);
-  }, []);
-  return route;
-}
-
-/** Goes to a fragment. With `isReplacing`, Back skips the present one. */
-export function navigate(fragment: string, { isReplacing = false } = {}): void {
-  if (isReplacing) location.replace(fragment);
-  else location.hash = fragment;
 }
 
 /** Parses a fragment. An unknown page is the overview. */

@@ -5,7 +5,8 @@ import { useRef, useState } from "preact/hooks";
 import type { RequestOf } from "../../src/api/routes.ts";
 import type { Picture } from "../cluster/picture.ts";
 import { ActionError, PendingButton } from "../components/action-button.tsx";
-import { linkTo, navigate } from "../route.ts";
+import { navigate } from "../navigation.ts";
+import { linkTo } from "../route.ts";
 import { useAction, type Action } from "../use-action.ts";
 
 type DrillRequest = RequestOf<"POST /api/drills">;

@@ -3,7 +3,8 @@
 import type { ResponseOf } from "../../src/api/routes.ts";
 import type { ExperimentsView } from "../../src/experiments/experiment-manager.ts";
 import { pollMs, type PageProps } from "../cluster-state.ts";
-import { linkTo, navigate, type Route } from "../route.ts";
+import { navigate } from "../navigation.ts";
+import { linkTo, type Route } from "../route.ts";
 import { useQuery } from "../store.ts";
 import { readDrafts } from "./drafts.ts";
 import { OpenExperiment } from "./open-experiment.tsx";

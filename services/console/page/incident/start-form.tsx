@@ -1,7 +1,8 @@
 // The form that starts a mystery incident: a drawn one, that of a seed, or that of the user's file.
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { ActionError, PendingButton } from "../components/action-button.tsx";
-import { linkTo, navigate } from "../route.ts";
+import { navigate } from "../navigation.ts";
+import { linkTo } from "../route.ts";
 import { useAction } from "../use-action.ts";
 
 const fileBytesMax = 32 * 1024;

@@ -3,7 +3,8 @@
 import { useState } from "preact/hooks";
 import type { PageProps } from "../cluster-state.ts";
 import { Timeline } from "../cluster/timeline.tsx";
-import { linkTo, navigate, parseRoute } from "../route.ts";
+import { navigate } from "../navigation.ts";
+import { linkTo, parseRoute } from "../route.ts";
 import { useQuery } from "../store.ts";
 import { RequestDetails } from "./request-details.tsx";
 import { periodOf, RequestList } from "./request-list.tsx";

@@ -1,6 +1,7 @@
 // The form that creates an on-demand table. The Tables page shows it while no table is open.
 import { useContext, useState } from "preact/hooks";
-import { linkTo, navigate } from "../route.ts";
+import { navigate } from "../navigation.ts";
+import { linkTo } from "../route.ts";
 import type { Writer } from "./dynamodb.ts";
 import { KeyFields, TextField, WriteForm } from "./fields.tsx";
 import { keyDefinition, type KeyPart } from "./table-requests.ts";

@@ -2,7 +2,8 @@
 import { useContext, useState } from "preact/hooks";
 import { ActionError, PendingButton } from "../components/action-button.tsx";
 import { confirmed } from "../components/confirm.tsx";
-import { linkTo, navigate } from "../route.ts";
+import { navigate } from "../navigation.ts";
+import { linkTo } from "../route.ts";
 import { constantText, plural } from "../words.ts";
 import type { Table, Writer } from "./dynamodb.ts";
 import { firstClick, KeyFields, ReadNotice, SelectField, TextField, WriteForm } from "./fields.tsx";

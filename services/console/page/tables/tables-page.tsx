@@ -3,7 +3,8 @@
 import type { RegionDetails } from "@azimuth/operator/cluster-status.ts";
 import { useMemo, useRef, useState } from "preact/hooks";
 import type { PageProps } from "../cluster-state.ts";
-import { linkTo, navigate } from "../route.ts";
+import { navigate } from "../navigation.ts";
+import { linkTo } from "../route.ts";
 import { useQuery } from "../store.ts";
 import { SelectField, TextField } from "./fields.tsx";
 import { NewTable } from "./new-table.tsx";

@@ -4,7 +4,8 @@ import { useLayoutEffect, useState } from "preact/hooks";
 import { isGuest } from "../client.ts";
 import { pollMs, type PageProps } from "../cluster-state.ts";
 import { ActionButton } from "../components/action-button.tsx";
-import { linkTo, navigate, type PageName } from "../route.ts";
+import { navigate } from "../navigation.ts";
+import { linkTo, type PageName } from "../route.ts";
 import { useQuery } from "../store.ts";
 import "./tour.css";
 

@@ -47,9 +47,8 @@ export function createSimulateCommand(signal: AbortSignal, temporaryFolder = os.
 }
 
 function startCommand(folder: string): ChildProcess {
-  // Early releases of Node 18 lack both functions.
-  const cores = os.availableParallelism?.() ?? os.cpus().length;
-  const memoryBytes = Math.min(os.totalmem(), process.constrainedMemory?.() || Infinity);
+  const cores = os.availableParallelism();
+  const memoryBytes = Math.min(os.totalmem(), process.constrainedMemory() || Infinity);
   const settings: CommandSettings = {
     folder,
     jobsMax: Math.max(1, cores - 1),

@@ -1,4 +1,4 @@
-// Bundles the console's page, in memory. The npm package's build runs this on Node 18, too.
+// Bundles the console's page, in memory.
 import { basename, join } from "node:path";
 import { build } from "esbuild";
 

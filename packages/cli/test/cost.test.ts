@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { noUsage, type TableOrIndexUsage } from "@azimuth/operator/capacity-report.ts";
 import type { PartitionView } from "@azimuth/operator/cluster-status.ts";
-import { costReport } from "@azimuth/operator/cost-report.ts";
+import { costReport } from "@azimuth/operator/cost/cost-report.ts";
 import { costText } from "../src/cost/cost-text.ts";
 
 const hourMs = 3_600_000;

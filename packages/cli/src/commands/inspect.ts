@@ -153,7 +153,7 @@ export const cost = defineCommand({
   examples: [["azimuth cost", "Show the cost of each table and index"]],
   parse: ({ flags }) => ({ kind: "cost", json: flags.json === true, where: parseWhere(flags) }),
   async run(context, { json, where }) {
-    const { costReport } = await import("@azimuth/operator/cost-report.ts");
+    const { costReport } = await import("@azimuth/operator/cost/cost-report.ts");
     const { costText } = await import("../cost/cost-text.ts");
     const cluster = await connect(context, where);
     const [usage, { partitions }] = await Promise.all([cluster.capacity(), cluster.status()]);

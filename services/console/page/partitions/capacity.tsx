@@ -3,7 +3,7 @@
 import { useMemo } from "preact/hooks";
 import { usageName } from "@azimuth/operator/capacity-messages.ts";
 import type { CapacityReport } from "@azimuth/operator/capacity-report.ts";
-import { costReport, dollarsText } from "@azimuth/operator/cost-report.ts";
+import { costReport, dollarsText } from "@azimuth/operator/cost/cost-report.ts";
 import type { Picture } from "../cluster/picture.ts";
 import { useQuery } from "../store.ts";
 import { plural } from "../words.ts";

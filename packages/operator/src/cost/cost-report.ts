@@ -12,9 +12,9 @@ import {
   type TableClass,
   type Units,
 } from "@azimuth/capacity/cost.ts";
-import type { CapacityReport, TableOrIndexUsage } from "./capacity-report.ts";
-import { usageName } from "./capacity-messages.ts";
-import type { PartitionView } from "./cluster-status.ts";
+import type { CapacityReport, TableOrIndexUsage } from "../capacity-report.ts";
+import { usageName } from "../capacity-messages.ts";
+import type { PartitionView } from "../cluster-status.ts";
 
 /** A cost under both billing modes, in the currency of the price list. */
 export interface Cost {

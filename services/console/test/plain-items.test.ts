@@ -1,7 +1,7 @@
 // Items as plain JSON, and back.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Attribute } from "../page/tables/dynamodb.ts";
 import { attributeOf, cellText, parseItem, plainItem, plainValue } from "../page/tables/plain-items.ts";
 

@@ -51,6 +51,8 @@ RUN useradd --non-unique --uid 1000 --gid node --home-dir /home/dynamodblocal dy
 USER node
 # tools/local-cluster/src/installation.ts explains these settings.
 ENV NODE_COMPILE_CACHE=/cache NODE_OPTIONS=--max-semi-space-size=16 MALLOC_ARENA_MAX=2
+# The hints of the command line name the command that the image has.
+ENV AZIMUTH_COMMAND=azimuth
 # Without a filled cache, each container would load the TypeScript compiler and keep it in memory.
 RUN azimuth run -- true 2>&1 && for program in services/{host-agent,storage-node,request-router,console}/src/main.ts \
   deploy/compose/{endpoint,agent,load-balancer,gateway}.ts; do deploy/entrypoint "$program" --unknown 2>/dev/null || true; done

@@ -62,7 +62,7 @@ export function findInvocation(place: Place): Invocation {
     shown,
     line(words, data) {
       const flag = data === defaultData ? "" : ` --data ${shown(data)}`;
-      const script = isInside ? npmScripts[words] : undefined;
+      const script = isInside && !environment["AZIMUTH_COMMAND"] ? npmScripts[words] : undefined;
       if (script === undefined) return `${command} ${words}${flag}`;
       return flag === "" ? script : `${script} ${quoteWord(shell, "--")}${flag}`;
     },

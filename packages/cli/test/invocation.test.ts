@@ -88,3 +88,8 @@ test(
     assert.equal(lineAt(everywhere, home, { PATH: ["/none", join(home, "bin")].join(delimiter) }), "azimuth status");
   },
 );
+
+test("a given command replaces the npm scripts of a checkout, as in the image", posixOnly, () => {
+  const invocation = checkout("/code/azimuth", { AZIMUTH_COMMAND: "azimuth" });
+  assert.equal(invocation.line("start", invocation.defaultData), "azimuth start");
+});

@@ -26,7 +26,8 @@ interface ResultsProps {
 
 export function Results({ table, results, onOpen }: ResultsProps) {
   const { state, page, starts, request, error, turnTo } = results;
-  const { items, next } = page;
+  const { next } = page;
+  const items = results.kept?.length ? results.kept : page.items;
   const isReading = state === "reading";
   const { Statement: statement, IndexName: index } = request.input as { Statement?: string; IndexName?: string };
   const isOwn = statement === undefined || outlineOf(statement).table === table.TableName;
@@ -36,6 +37,9 @@ export function Results({ table, results, onOpen }: ResultsProps) {
   return (
     <>
       <div class="buttons pages">
+        <button type="button" onClick={firstClick(isReading ? results.stop : results.refresh)}>
+          {isReading ? "Stop" : "Refresh"}
+        </button>
         <p
           id="read-status"
           class={results.isOld ? "warn" : "quiet"}
@@ -43,9 +47,6 @@ export function Results({ table, results, onOpen }: ResultsProps) {
         >
           {statusText(results)}
         </p>
-        <button type="button" onClick={firstClick(isReading ? results.stop : results.refresh)}>
-          {isReading ? "Stop" : "Refresh"}
-        </button>
       </div>
       {error !== undefined && (
         <p class="problem" role="alert">

@@ -4,6 +4,7 @@
 // A read consumes the table's capacity. So only a cheap one is repeated when the table changes; after another, the page
 // says that its results may be out of date.
 import { useContext, useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
+import type { Item } from "./dynamodb.ts";
 import { emptyPage, readPage, type Cursor, type ResultPage } from "./read-items.ts";
 import type { ReadRequest } from "./table-requests.ts";
 import { ConnectionContext, readerOf, useStop } from "./use-database.ts";
@@ -21,6 +22,8 @@ interface Position {
 interface Reading extends Position {
   readonly state: "reading" | "complete" | "stopped" | "failed";
   readonly page: ResultPage;
+  /** The items of the previous read, which stay while it is repeated, so that a row keeps the focus. */
+  readonly kept?: readonly Item[] | undefined;
   readonly error?: string;
   /** The time at which the read began, and the table's version before it. */
   readonly at: number;
@@ -48,19 +51,18 @@ export function useResults(first: ReadRequest, version: string): ReadResults {
   const [reading, setReading] = useState(() => begun(latest.current.position));
   const { begin, stop } = useStop();
 
-  /** `kept` are the items that stay until the read ends. With `isSilent`, the page does not show its progress. */
-  async function load(position: Position, { kept = emptyPage.items, isSilent = false } = {}): Promise<void> {
+  /** Reads a page. With `isSilent`, it shows no progress while the read is cheap. */
+  async function load(position: Position, kept?: readonly Item[], { isSilent = false } = {}): Promise<void> {
     latest.current.position = position;
     const aborted = begin();
     const start = position.starts.at(-1);
     let now = begun(position);
-    if (!isSilent) setReading({ ...now, page: { ...emptyPage, items: kept } });
+    if (!isSilent) setReading({ ...now, kept });
     try {
       for await (const page of readPage(readerOf(region, aborted), position.request, start)) {
         aborted.throwIfAborted();
         now = { ...now, page };
-        const isCheap = page.units <= followedUnitsMax;
-        if (!isCheap || (!isSilent && kept.length === 0)) setReading(now);
+        if (!isSilent || page.units > followedUnitsMax) setReading({ ...now, kept });
       }
       setReading({ ...now, state: "complete" });
     } catch (error) {
@@ -77,7 +79,8 @@ export function useResults(first: ReadRequest, version: string): ReadResults {
   useEffect(() => {
     if (!follows) return;
     const { position } = latest.current;
-    const follow = () => latest.current.position === position && void load({ ...position }, { isSilent: true });
+    const follow = () =>
+      latest.current.position === position && void load({ ...position }, reading.page.items, { isSilent: true });
     const timer = setTimeout(follow, reading.at + followPauseMs - Date.now());
     return () => clearTimeout(timer);
   }, [follows, reading]);
@@ -90,7 +93,7 @@ export function useResults(first: ReadRequest, version: string): ReadResults {
     refresh() {
       const { position } = latest.current;
       const isShown = position.request === reading.request && position.starts === reading.starts;
-      void load({ ...position }, isShown ? { kept: reading.page.items } : {});
+      void load({ ...position }, isShown ? (reading.kept ?? reading.page.items) : undefined);
     },
     stop,
   };

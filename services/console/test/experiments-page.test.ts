@@ -136,6 +136,21 @@ test(
   },
 );
 
+test("a discarded draft leaves the page, also if the address does not name it", needsBrowser, async (context) => {
+  const { open, run } = await setUp(context);
+  const first = await open("#experiments/mine?new=1");
+  await first.getByLabel("The whole file").fill("name: mine\nrepeat: 1");
+  await run(first, "3");
+  await repeatInput(first).fill("4");
+  await first.close();
+  const page = await open("#experiments/mine");
+  assert.equal(await repeatInput(page).inputValue(), "4");
+  await page.getByRole("button", { name: "Discard draft" }).click();
+  await page.getByRole("dialog").getByRole("button", { name: "Discard" }).click();
+  await page.waitForSelector("#experiment-reset:disabled", { timeout: 10_000 });
+  assert.match(await page.getByLabel("The whole file").inputValue(), /repeat: 3/);
+});
+
 test("Reset values asks before it loses a draft", needsBrowser, async (context) => {
   const { open } = await setUp(context);
   const page = await open("#experiments/failover");

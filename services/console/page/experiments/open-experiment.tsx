@@ -104,7 +104,8 @@ function ResetButton({ file, view: { reports }, builtIn }: OpenProps) {
     if (!(await confirmed({ title: `Discard this draft of ${name}?`, text: lost, action: "Discard" }))) return;
     if (draft !== undefined) discardDraft(draft);
     const remains = [...readDrafts(), ...reports].some((each) => each.name === name);
-    navigate(linkTo("experiments", remains ? name : ""), { isReplacing: true });
+    // The time makes the address a new one, because only that opens another file.
+    navigate(remains ? linkTo("experiments", name, { at: Date.now() }) : linkTo("experiments"), { isReplacing: true });
   }
   return (
     <ActionButton id="experiment-reset" what="Discard draft" disabled={draft === undefined} send={discard}>

@@ -55,6 +55,18 @@ test("a statement that writes runs once, and one that fails has no result", need
   assert.equal(await page.getByText("Done.").count(), 0);
 });
 
+test("Enter that is held down runs a statement once", needsBrowser, async (context) => {
+  const { page, database } = await openOrders(context, [a]);
+  await page.fill('[name="statement"]', "UPDATE Orders SET n = n + 1 WHERE id = 'a'");
+  await page.keyboard.down("Enter");
+  await shown(page, "Done.");
+  // A second `down` without an `up` is the keyboard's repetition.
+  await page.keyboard.down("Enter");
+  await page.keyboard.up("Enter");
+  await shown(page, "Done.");
+  assert.deepEqual((await database.call("GetItem", { TableName, Key, ConsistentRead: true })).Item?.["n"], { N: "2" });
+});
+
 test("the editor shows another client's change instead of overwriting it", needsBrowser, async (context) => {
   const { page, database } = await openOrders(context, [a]);
   await openItem(page, "a");

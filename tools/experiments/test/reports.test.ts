@@ -143,6 +143,8 @@ test("plots and tables name their variables in words", () => {
     assert.ok(html.includes(text), text);
   }
   assert.equal(html.match(/.{0,40}(steps\.0|load\.kv)/)?.[0], undefined);
+  assert.match(html, /<figcaption>The plot shows the /);
+  assert.doesNotMatch(html, /<figcaption>[^<]*[a-z\d](Ms|Percent)\b/);
   for (const [name, title] of [
     ["table.indexes.ByStatus.writeUnits", "Write units of index ByStatus"],
     ["keys.customerId", "Key customerId"],

@@ -88,9 +88,9 @@ function chartPlot({ measure: name, along, by, series }: Chart, realRuns: readon
   const missing = runs.length - values.length;
   const hasFailures = runs.some((run) => (run.measures.availabilityPercent ?? 100) < 100);
   const sentences = [
-    `${name} is ${meaning}.`,
+    `The plot shows ${meaning}.`,
     ...(limits.length === 0 ? [] : ["Each bar is the 95% confidence interval of the mean."]),
-    ...(missing === 0 ? [] : [`It has no value in ${missing} of the runs.`]),
+    ...(missing === 0 ? [] : [`There is no value in ${missing} of the runs.`]),
     ...(realValues.length === 0 ? [] : ["Each diamond is a run on real processes."]),
     ...(isLatency && hasFailures ? ["Some requests failed, and count with the time until their client gave up."] : []),
   ];

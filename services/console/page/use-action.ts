@@ -16,8 +16,11 @@ export interface ActionState {
   /** The error of the last run, which begins with the action's name. */
   readonly error: string | undefined;
   readonly clearError: () => void;
-  /** Repeats, with `force`, a request that the console has refused as unsafe. It is undefined in any other state. */
-  readonly force: (() => void) | undefined;
+  /**
+   * The means to repeat, with `force`, a request that the console has refused as unsafe. It has the name of that run,
+   * because the control may have another action by now. It is undefined in any other state.
+   */
+  readonly force: { readonly what: string; readonly run: () => void } | undefined;
 }
 
 export interface Action<Arguments extends readonly unknown[]> extends ActionState {
@@ -28,23 +31,29 @@ export interface Action<Arguments extends readonly unknown[]> extends ActionStat
 interface Progress {
   readonly isPending: boolean;
   readonly error?: string;
-  readonly forced?: ((send: Send) => unknown) | undefined;
+  readonly forced?: Run | undefined;
+}
+
+interface Run {
+  readonly what: string;
+  readonly steps: (send: Send) => unknown;
 }
 
 /** The error of an action whose control was removed while it ran. The shell shows it above the page. */
 export const detachedError = signal<string | undefined>(undefined);
 
-/** `task` may also throw an Error of its own, for example about invalid input. */
+/** `task` may also throw an Error of its own, for example about invalid input. `onDone` also follows a forced run. */
 export function useAction<Arguments extends readonly unknown[] = []>(
   what: string,
   task: (send: Send, ...given: Arguments) => unknown,
+  onDone?: () => void,
 ): Action<Arguments> {
   const [{ isPending, error, forced }, setProgress] = useState<Progress>({ isPending: false });
   // State changes only at the next render, and a second click can come before that.
   const live = useRef({ isRunning: false, isMounted: true }).current;
   useLayoutEffect(() => () => void (live.isMounted = false), []);
 
-  async function start(steps: (send: Send) => unknown): Promise<boolean> {
+  async function start(run: Run): Promise<boolean> {
     if (live.isRunning) return false;
     live.isRunning = true;
     detachedError.value = undefined;
@@ -57,17 +66,20 @@ export function useAction<Arguments extends readonly unknown[] = []>(
         return await call(name, request);
       } catch (failure) {
         const isUnsafe = failure instanceof ApiError && failure.body["isUnsafe"] === true;
-        if (isUnsafe) withForce = (again) => again(name, Object.assign({}, request, { force: true }));
+        const steps = (again: Send) => again(name, Object.assign({}, request, { force: true }));
+        if (isUnsafe) withForce = { ...run, steps };
         throw failure;
       }
     };
     try {
-      await steps(send);
+      await run.steps(send);
       setProgress({ isPending: false });
+      onDone?.();
       return true;
     } catch (failure) {
       const isInDoubt = hasSent && failure instanceof ApiError && failure.status === undefined;
-      const text = `${what}: ${(failure as Error).message}${isInDoubt ? " The request may have been applied." : ""}`;
+      const doubt = isInDoubt ? " The request may have been applied." : "";
+      const text = `${run.what}: ${(failure as Error).message}${doubt}`;
       if (live.isMounted) setProgress({ isPending: false, error: text, forced: withForce });
       else detachedError.value = text;
       return false;
@@ -81,8 +93,8 @@ export function useAction<Arguments extends readonly unknown[] = []>(
     what,
     isPending,
     error,
-    run: (...given) => start((send) => task(send, ...given)),
+    run: (...given) => start({ what, steps: (send) => task(send, ...given) }),
     clearError: () => setProgress({ isPending: live.isRunning }),
-    force: forced && (() => void start(forced)),
+    force: forced && { what: forced.what, run: () => void start(forced) },
   };
 }

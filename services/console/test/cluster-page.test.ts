@@ -52,6 +52,31 @@ test("the dialog stays open with the reason when its Kill is refused", needsBrow
   assert.equal(states.get("node-2"), "killed");
 });
 
+test(
+  "a forced restart keeps its name when its button changes, and closes the dialog",
+  needsBrowser,
+  async (context) => {
+    const { page, states } = await openPage(context);
+    const bodies = postedTo(page, "/api/planned-stop");
+    await page.route("**/api/planned-stop", (route) =>
+      (route.request().postDataJSON() as { force?: true }).force
+        ? route.fulfill({ json: {} })
+        : route.fulfill({ status: 409, json: { error: "A partition needs it.", isUnsafe: true } }),
+    );
+    states.set("node-1", "killed");
+    await page.click('[aria-label="Restart az-1"]');
+    await page.getByText("A partition needs it.").waitFor();
+    states.set("node-1", "running");
+    await page.waitForSelector('[aria-label="Kill az-1"]');
+    assert.equal(await page.getByText("anyway").innerText(), "Restart az-1 anyway");
+    await page.click('.process:has-text("node-2")');
+    await page.click('[aria-label="Restart node-2"]');
+    await page.getByText("Restart node-2 anyway").click();
+    await page.waitForSelector("#target", { state: "hidden" });
+    assert.deepEqual(bodies.at(-1), { action: "restart", target: "node-2", waitMs: 15_000, force: true });
+  },
+);
+
 test("the late response to a closed dialog does not close the next one", needsBrowser, async (context) => {
   const { page } = await openPage(context);
   const held = Promise.withResolvers<Route>();

@@ -1,7 +1,7 @@
 // The buttons that stop, start, cut off and heal a region, a zone or a process.
 import type { NodeState } from "@azimuth/operator/cluster-status.ts";
-import { ActionButton } from "../components/action-button.tsx";
-import type { Send } from "../use-action.ts";
+import { ActionError, PendingButton } from "../components/action-button.tsx";
+import { useAction, type Send } from "../use-action.ts";
 import type { Process } from "./topology.ts";
 
 const labels = { kill: "Kill", pause: "Pause", resume: "Resume", restart: "Restart", cut: "Cut off", heal: "Heal" };
@@ -31,15 +31,24 @@ interface TargetButtonProps {
 
 export function TargetButton({ action, target, possible, onDone }: TargetButtonProps) {
   const name = `${labels[action]} ${target}`;
-  async function perform(send: Send): Promise<void> {
-    if (action === "restart") await send("POST /api/planned-stop", { action, target, waitMs: permissionMs });
-    else await send(`POST /api/${action}`, { target });
-    onDone?.();
-  }
+  const perform = (send: Send) =>
+    action === "restart"
+      ? send("POST /api/planned-stop", { action, target, waitMs: permissionMs })
+      : send(`POST /api/${action}`, { target });
+  const state = useAction(name, perform, onDone);
   return (
-    <ActionButton what={name} send={perform} class={action} disabled={!possible.has(action)} aria-label={name}>
-      {labels[action]}
-    </ActionButton>
+    <>
+      <PendingButton
+        action={state}
+        class={action}
+        disabled={!possible.has(action)}
+        aria-label={name}
+        onPress={() => void state.run()}
+      >
+        {labels[action]}
+      </PendingButton>
+      <ActionError action={state} />
+    </>
   );
 }
 

@@ -66,7 +66,7 @@ export function PendingButton({ action: { isPending }, onPress, ...attributes }:
 }
 
 /** Shows an action's error, and scrolls to it. */
-export function ActionError({ action: { what, error, force, clearError } }: { readonly action: ActionState }) {
+export function ActionError({ action: { error, force, clearError } }: { readonly action: ActionState }) {
   const line = useRef<HTMLSpanElement>(null);
   useLayoutEffect(() => void line.current?.scrollIntoView({ block: "nearest" }), [error]);
   if (error === undefined) return null;
@@ -74,8 +74,8 @@ export function ActionError({ action: { what, error, force, clearError } }: { re
     <span ref={line} class="action-error">
       <span role="alert">{error}</span>{" "}
       {force && (
-        <PendingButton action={{ isPending: false }} onPress={force}>
-          {what} anyway
+        <PendingButton action={{ isPending: false }} onPress={force.run}>
+          {force.what} anyway
         </PendingButton>
       )}{" "}
       <button type="button" onClick={clearError}>

@@ -175,6 +175,25 @@ test("a search continues to a late item, and can be stopped and continued", need
   assert.deepEqual(await cells(page, "tbody th"), [id?.S]);
 });
 
+test("a write that ends after the user has left starts no read", needsBrowser, async (context) => {
+  const { page, database } = await openOrders(context, [a]);
+  const held = Promise.withResolvers<void>();
+  let scans = 0;
+  database.beforeRequest = (operation) => {
+    if (operation === "Scan") scans++;
+    return operation === "ExecuteStatement" && held.promise;
+  };
+  await runStatement(page, "UPDATE Orders SET n = 5 WHERE id = 'a'");
+  await page.getByRole("link", { name: "New table" }).click();
+  await button(page, "Create table").waitFor();
+  scans = 0;
+  const written = page.waitForResponse("**/api/requests");
+  held.resolve();
+  await written;
+  for (let polls = 0; polls < 2; polls++) await page.waitForResponse("**/api/now");
+  assert.equal(scans, 0);
+});
+
 test("the last page is not empty, and a file has the items of all pages", needsBrowser, async (context) => {
   const { page } = await openOrders(context, [...numbered(49), { id: { S: "=odd" }, set: { SS: ["x"] } }]);
   await button(page, "Next page").click();

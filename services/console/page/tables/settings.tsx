@@ -163,6 +163,7 @@ function EmptyTable({ table, onItemsChanged }: Props & { readonly onItemsChanged
     const text = `Every item will be deleted${where}. The indexes and settings remain.`;
     if (!(await confirmed({ title: `Empty the table ${table.TableName}?`, text, action: "Empty" }))) return;
     const stopped = begin();
+    if (stopped.aborted) throw new Error(`The table ${table.TableName} has been deleted meanwhile.`);
     const pause = () => new Promise<void>((resolve) => setTimeout(resolve, throttledPauseMs));
     setDeleted(0);
     try {

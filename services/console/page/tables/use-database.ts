@@ -91,6 +91,12 @@ export function useDescription<Data>(
 export function useStop(): { readonly begin: () => AbortSignal; readonly stop: () => void } {
   const current = useRef<AbortController | undefined>(undefined);
   const stop = () => current.current?.abort();
-  useEffect(() => stop, []);
-  return { begin: () => (stop(), (current.current = new AbortController()).signal), stop };
+  const hasEnded = useRef(false);
+  useEffect(() => () => ((hasEnded.current = true), stop()), []);
+  function begin(): AbortSignal {
+    stop();
+    // A write may outlast the component, and then ask for a read that nobody could see or stop.
+    return hasEnded.current ? AbortSignal.abort() : (current.current = new AbortController()).signal;
+  }
+  return { begin, stop };
 }

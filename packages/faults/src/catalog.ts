@@ -655,9 +655,6 @@ export type DeliveredKind = {
 
 export type CatalogEntry = FaultDefinition & { readonly name: string; readonly legacyName?: string };
 
-/** An entry as clients get it. Some properties are functions of the fault, so their JSON would be incomplete. */
-export type ListedKind = Omit<CatalogEntry, "properties">;
-
 /** The catalog as a list, for help texts and forms. */
 export const catalogEntries: readonly CatalogEntry[] = Object.entries(faultCatalog).map(([name, definition]) => ({
   name,

@@ -1,6 +1,6 @@
 // The form that injects a fault. It is built from the fault catalog, so it has a field for every parameter of every
 // kind.
-import type { ListedKind } from "@azimuth/faults/catalog.ts";
+import type { CatalogEntry } from "@azimuth/faults/catalog.ts";
 import { useState } from "preact/hooks";
 import { ActionError, PendingButton } from "../components/action-button.tsx";
 import { confirmed } from "../components/confirm.tsx";
@@ -10,7 +10,7 @@ import type { Picture, RegionPicture } from "./picture.ts";
 
 interface FaultFormProps {
   readonly picture: Picture;
-  readonly kinds: readonly ListedKind[];
+  readonly kinds: readonly CatalogEntry[];
   /** The only target on offer, or empty for all. */
   readonly target: string;
   readonly onDone: () => void;
@@ -90,12 +90,12 @@ export function FaultForm({ picture, kinds, target, onDone }: FaultFormProps) {
 }
 
 /** Returns the key of a field. A chosen target stays while the next kind has the same targets on offer. */
-function keyOf({ name: kind, category, eligible, parameters }: ListedKind, name: string): string {
+function keyOf({ name: kind, category, eligible, parameters }: CatalogEntry, name: string): string {
   if (name !== "target") return `${kind} ${name}`;
   return `target ${category === "Replication"} ${String(eligible)} ${parameters[name]?.required}`;
 }
 
-function Duration({ kind: { defaultForMs, duration } }: { readonly kind: ListedKind }) {
+function Duration({ kind: { defaultForMs, duration } }: { readonly kind: CatalogEntry }) {
   const [chosen, choose] = useState(defaultForMs === 0 ? 0 : 30);
   const offered = [
     ...(defaultForMs === 0 ? [[0, "none"] as const] : []),
@@ -116,7 +116,7 @@ function Duration({ kind: { defaultForMs, duration } }: { readonly kind: ListedK
   );
 }
 
-function targetsOf(picture: Picture, kind: ListedKind): string[] {
+function targetsOf(picture: Picture, kind: CatalogEntry): string[] {
   const regions = picture.regions.map(({ name }) => name);
   if (kind.category === "Replication") return regions;
   const further = picture.regions.slice(1).flatMap((one) => targetsInRegion({ ...one.picture, tables: [] }, kind));
@@ -125,7 +125,7 @@ function targetsOf(picture: Picture, kind: ListedKind): string[] {
 
 function targetsInRegion(
   { zones, processes, tables }: Pick<RegionPicture, "zones" | "processes" | "tables">,
-  { eligible }: ListedKind,
+  { eligible }: CatalogEntry,
 ): string[] {
   const routers =
     eligible === "any" || eligible.includes("request-router")

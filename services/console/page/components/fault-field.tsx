@@ -1,6 +1,6 @@
 // The fields of a fault's parameters, which the forms of the console and the lab build from the fault catalog. The
 // inputs are uncontrolled: a form reads them when it is submitted, so it sends what it shows.
-import type { ListedKind } from "@azimuth/faults/catalog.ts";
+import type { CatalogEntry } from "@azimuth/faults/catalog.ts";
 import type { Parameter } from "@azimuth/faults/fault-definition.ts";
 import { useState } from "preact/hooks";
 
@@ -60,7 +60,7 @@ export function FaultField({ name, parameter, targets }: FaultFieldProps) {
 
 /** Returns the parameters that the fields of a form give. `typed` returns the text of a field. */
 export function parametersOf(
-  { parameters }: ListedKind,
+  { parameters }: CatalogEntry,
   typed: (name: string) => string,
 ): Record<string, string | number | boolean> {
   return Object.fromEntries(

@@ -2,7 +2,7 @@
 // observations with their verdicts, the request log and traces. docs/reference/control-api.yaml describes the public
 // ones, and test/cluster/control-api.test.ts compares that file with the server.
 import * as v from "valibot";
-import { seedMax, type ListedKind } from "@azimuth/faults/catalog.ts";
+import { seedMax, type CatalogEntry } from "@azimuth/faults/catalog.ts";
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import type { SerializedRecord } from "@azimuth/faults/legacy-names.ts";
 import { parseFault } from "@azimuth/faults/parse-fault.ts";
@@ -74,7 +74,7 @@ const positionByRouter = satisfying(
 export const controlRoutes = {
   "GET /api/fault-kinds": query({
     request: nothing,
-    response: json<{ readonly kinds: readonly ListedKind[] }>(),
+    response: json<{ readonly kinds: readonly CatalogEntry[] }>(),
     guest: unfiltered,
   }),
   "GET /api/faults": query({ request: nothing, response: json<FaultsReply>(), guest: guestFaults }),

@@ -34,7 +34,7 @@ export function createControlApi(deps: ControlApiDeps, cluster: Sources, actions
   const data = new DataManager({ ...deps, status, observations }, actions);
   return {
     ...faultHandlers({ ...deps, status, observations }, actions),
-    "GET /api/fault-kinds": () => ok({ kinds: entriesWithLegacyNames.map(({ properties: _, ...kind }) => kind) }),
+    "GET /api/fault-kinds": () => ok({ kinds: entriesWithLegacyNames }),
     "GET /api/faults": () => listFaults(deps, cluster),
     "GET /api/faults/ended": async () => {
       const faults = await collectEndedFaults(deps, cluster.agents);

@@ -14,7 +14,7 @@ const standard = { kind: "responses", effect: "partial", table: "Kept" } as cons
 const legacy = { kind: "answers", disturbance: "partly", table: "Other" } as const;
 const times = new Set(["at", "since", "until", "began", "ended"]);
 /** The members that 0.8.0 has added to an ended fault. */
-const additions = new Set(["injectedAt", "interruption"]);
+const additions = new Set(["injectedAt", "interruption", "properties"]);
 const measurements = / after [^:]+|; in the first [^"]+/g;
 const names = /^(answers|responses|partly|partial)$|^(answers|responses) (all|router-\d) /;
 
@@ -106,7 +106,7 @@ export function namesIn(json: unknown): readonly string[] {
   const visit = (value: unknown, path: string): void => {
     if (Array.isArray(value)) for (const element of value) visit(element, `${path}[]`);
     else if (typeof value === "object" && value !== null)
-      for (const [name, member] of Object.entries(value)) visit(member, `${path}.${name}`);
+      for (const [name, member] of Object.entries(value)) visit(additions.has(name) ? null : member, `${path}.${name}`);
     else if (names.test(String(value)) || /\.(disturbance|legacyName)$/.test(path)) found.add(`${path} is ${value}`);
   };
   visit(json, "$");

@@ -9,7 +9,8 @@ const { join } = require("node:path");
 const { fileURLToPath } = require("node:url");
 const { isMainThread } = require("node:worker_threads");
 
-const ownModule = /^(@azimuth\/[^/]+\/)(.+)$/;
+/** A package exports its folders `page` and `hooks` beside `src`, so Node resolves their files. */
+const ownModule = /^(@azimuth\/[^/]+\/)(?!page\/|hooks\/)(.+)$/;
 const folderByPackage = new Map();
 
 enableCompileCache(join(__dirname, "..", "node_modules", ".cache", "azimuth"));

@@ -270,6 +270,7 @@ test("an index with several key attributes is created, read and deleted", needsB
   await button(page, "Delete index ByState").click();
   await button(page, "Delete", "#confirm").click();
   await page.waitForSelector('.indexes li:has-text("ByState")', { state: "detached" });
+  await page.waitForSelector('#table[aria-busy="false"] caption:text("25 items, page 1")');
   assert.equal((await database.call("DescribeTable", { TableName })).Table.GlobalSecondaryIndexes, undefined);
 });
 

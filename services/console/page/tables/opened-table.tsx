@@ -1,6 +1,6 @@
 // An opened table: its keys, the forms that read it, the results, the item editor, and the sections below them.
 import type { ComponentType } from "preact";
-import { useContext, useState } from "preact/hooks";
+import { useContext, useLayoutEffect, useState } from "preact/hooks";
 import { constantText } from "../words.ts";
 import { Backups } from "./backups.tsx";
 import { Changes } from "./changes.tsx";
@@ -62,6 +62,12 @@ interface UsableTableProps {
 function UsableTable({ table, described, version }: UsableTableProps) {
   const { region } = useContext(ConnectionContext);
   const results = useResults(readRequest(table, allItems), version);
+  // The form returns to the table when its index is deleted, so the results do too.
+  const readIndex = results.request.input["IndexName"];
+  const isIndexGone = readIndex !== undefined && !indexesOf(table).some(({ IndexName }) => IndexName === readIndex);
+  useLayoutEffect(() => {
+    if (isIndexGone) results.show(readRequest(table, allItems));
+  }, [isIndexGone]);
   // An edit that a reload or a change of page has interrupted continues.
   const [editing, setEditing] = useState<{ readonly key?: Item } | undefined>(() => readDraft(region, table) && {});
   const [section, setSection] = useState<string>();

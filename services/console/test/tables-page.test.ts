@@ -6,6 +6,7 @@ import type { Page } from "playwright-core";
 import type { Item } from "../page/tables/dynamodb.ts";
 import { assertAccessible } from "./accessibility.ts";
 import { needsBrowser } from "./browser.ts";
+import { changeNow } from "./page-fixture.ts";
 import { button, east, ohio, openItem, openTables, runStatement, saveText } from "./tables-fixture.ts";
 
 const TableName = "Orders";
@@ -272,6 +273,21 @@ test("an index with several key attributes is created, read and deleted", needsB
   await page.waitForSelector('.indexes li:has-text("ByState")', { state: "detached" });
   await page.waitForSelector('#table[aria-busy="false"] caption:text("25 items, page 1")');
   assert.equal((await database.call("DescribeTable", { TableName })).Table.GlobalSecondaryIndexes, undefined);
+});
+
+test("a long list of tables shows the opened one, and the keyboard can skip it", needsBrowser, async (context) => {
+  const { page } = await openOrders(context, [a]);
+  const others = Array.from({ length: 2_500 }, (_, at) => `Table${at}`);
+  await changeNow(page, ({ status }) => ({
+    status: { ...status, tables: others.toSpliced(1_000, 0, TableName) },
+  }));
+  await page.waitForSelector('#table-names :text-is("Table0")');
+  const [list, link] = [page.locator("#table-names"), page.locator("#table-names [aria-current]")];
+  const [outer, inner] = [(await list.boundingBox())!, (await link.boundingBox())!];
+  assert.ok(inner.y >= outer.y && inner.y + inner.height <= outer.y + outer.height);
+  await page.getByLabel("Find a table").press("Tab");
+  await page.keyboard.press("Enter");
+  await page.waitForSelector('button:text("New item"):focus');
 });
 
 test("a table gets a stream and a TTL, is emptied and is deleted", needsBrowser, async (context) => {

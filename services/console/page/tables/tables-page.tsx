@@ -1,7 +1,7 @@
 // The Tables page: the tables of a region, and beside them the opened table or the form that creates one.
 // Its address is #tables/NAME?region=REGION.
 import type { RegionDetails } from "@azimuth/operator/cluster-status.ts";
-import { useMemo, useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { PageProps } from "../cluster-state.ts";
 import { navigate } from "../navigation.ts";
 import { linkTo } from "../route.ts";
@@ -12,7 +12,7 @@ import { OpenedTable } from "./opened-table.tsx";
 import { ConnectionContext } from "./use-database.ts";
 import "./tables.css";
 
-/** A longer list of tables gets a field that filters it. */
+/** A longer list of tables gets a field that filters it, and a button with which the keyboard skips it. */
 const unfilteredNamesMax = 12;
 
 export function TablesPage({ route: { name, parameters } }: PageProps) {
@@ -87,6 +87,8 @@ function TableNames({ names, opened, region }: TableNamesProps) {
         )),
     [known.current.join("\n"), sought, opened],
   );
+  const list = useRef<HTMLUListElement>(null);
+  useLayoutEffect(() => revealOpened(list.current!), [opened, known.current.length > unfilteredNamesMax]);
   return (
     <>
       {(known.current.length > unfilteredNamesMax || sought !== "") && (
@@ -94,7 +96,12 @@ function TableNames({ names, opened, region }: TableNamesProps) {
           <TextField label="Find a table" value={sought} onChange={setSought} />
         </div>
       )}
-      <ul id="table-names" class="names">
+      {links.length > unfilteredNamesMax && (
+        <button type="button" class="skip" onClick={focusTable}>
+          Skip the list
+        </button>
+      )}
+      <ul ref={list} id="table-names" class="names">
         {names === undefined && <li class="quiet">No router responds, so this list may be out of date.</li>}
         {links}
         {names !== undefined && links.length === 0 && (
@@ -103,6 +110,17 @@ function TableNames({ names, opened, region }: TableNamesProps) {
       </ul>
     </>
   );
+}
+
+/** Scrolls the list to the opened table if that is out of view. `scrollIntoView` would move the page too. */
+function revealOpened(list: HTMLElement): void {
+  const link = list.querySelector("[aria-current]")?.getBoundingClientRect();
+  const { top, bottom, height } = list.getBoundingClientRect();
+  if (link && (link.top < top || link.bottom > bottom)) list.scrollTop += link.top - top - height / 2;
+}
+
+function focusTable(): void {
+  document.querySelector<HTMLElement>("#table :is(button, input)")?.focus();
 }
 
 /** Returns a text that changes with each write to a table or its indexes: the commit indexes of their partitions. */

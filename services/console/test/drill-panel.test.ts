@@ -38,6 +38,17 @@ test("after Start the focus goes to Heal and check, as soon as that is there", n
   await page.waitForSelector("#drill .check:focus");
 });
 
+test("a long verdict hides no control in a box on a low screen", needsBrowser, async (context) => {
+  const { page } = await openPage(context);
+  await page.setViewportSize({ width: 1280, height: 800 });
+  const findings = Array.from({ length: 20 }, (_, at) => ({ tone: "bad", sentence: `Finding ${at}` }));
+  await changeNow(page, ({ status }) => ({
+    drill: { name: "Manual drill", source: "console", began: status.at, stages: [], outcome: "failed", findings },
+  }));
+  await page.waitForSelector(".is-low .verdict details[open]");
+  assert.equal(await page.locator("#happened").evaluate((box) => box.scrollHeight - box.clientHeight), 0);
+});
+
 test(
   "a pass does not stay beside a zone that is down, and a zone that nothing controls offers no Kill",
   needsBrowser,

@@ -96,6 +96,15 @@ test(
   },
 );
 
+test("the link of another browser's draft says that it shows other values", needsBrowser, async (context) => {
+  const { open } = await setUp(context);
+  const page = await open("#experiments/failover?draft=elsewhere");
+  const notice = page.getByText("This browser does not have the draft of this link");
+  await notice.waitFor();
+  await repeatInput(page).fill("3");
+  await notice.waitFor({ state: "detached" });
+});
+
 test("two tabs that edit one draft keep a text each", needsBrowser, async (context) => {
   const { open } = await setUp(context);
   const one = await open("#experiments/failover");

@@ -142,6 +142,12 @@ function Drafts({ file, builtIn }: OpenProps) {
   const isOpen = (draft: (typeof drafts)[number]) => draft.id === file.draft?.id && draft.text === file.text;
   return (
     <>
+      {file.isDraftMissing && (
+        <p class="warn" role="status">
+          This browser does not have the draft of this link, so the values may differ. To share values, send the link of
+          a report, or the file.
+        </p>
+      )}
       {file.isUnsaved && (
         <p class="warn" role="alert">
           This browser's storage is full or disabled, so the draft is not saved. Download the file to keep it.

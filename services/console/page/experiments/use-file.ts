@@ -16,6 +16,8 @@ export interface ExperimentFile {
   readonly draft?: Draft | undefined;
   /** Whether the browser has refused to store the last edit. */
   readonly isUnsaved?: boolean;
+  /** Whether the address names a draft that this browser lacks, so that the text is another one. */
+  readonly isDraftMissing?: boolean;
   /** The report of the address. After an edit, it is shown only until the new text has a report. */
   readonly link?: { readonly reportId: string; readonly isFollowed: boolean } | undefined;
 }
@@ -35,7 +37,7 @@ export function useFile(route: Route, view: ExperimentsView, builtInText: string
   const [, render] = useState<ExperimentFile>();
   function change(changes: Partial<ExperimentFile>, { saves }: { readonly saves: boolean }): void {
     if (held.file === undefined) return;
-    const next = { ...held.file, ...changes };
+    const next = { ...held.file, ...changes, isDraftMissing: false };
     const saved = saves ? saveDraft(next, next.draft) : undefined;
     held.file = saves ? { ...next, draft: saved ?? next.draft, isUnsaved: saved === undefined } : next;
     render(held.file);
@@ -70,7 +72,7 @@ function fileAt(
   if (draft !== undefined) return { name: draft.name, text: draft.text, draft };
   // The address of a draft may have been sent to another browser.
   const text = [...reports, running].findLast((each) => each?.name === name)?.text ?? builtInText;
-  return text === undefined ? undefined : { name, text };
+  return text === undefined ? undefined : { name, text, isDraftMissing: draftId !== undefined };
 }
 
 function templateOf(name: string): string {

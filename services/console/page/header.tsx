@@ -36,10 +36,12 @@ interface HeaderProps {
 
 export function Header({ page, picture, error }: HeaderProps) {
   const stale = picture === undefined ? "" : " The data below is stale.";
+  // Without a status, the message only repeats that no response arrived.
+  const reason = error?.status === undefined ? "" : ` ${error.message}`;
   const summary =
     error === undefined
       ? (picture?.summary ?? { text: "Connecting to the cluster…", severity: "" })
-      : { text: `The console does not respond. ${error.message}${stale}`, severity: "bad" };
+      : { text: `The console does not respond.${reason}${stale}`, severity: "bad" };
   const { isTourNew, ringLink } = useTourLinks(page);
   const link = (name: PageName) => (
     <a

@@ -86,7 +86,10 @@ test("the page marks its data as stale while the console hangs", needsBrowser, a
   await page.waitForSelector(".zone");
   const held = await new Promise<Route>((resolve) => void page.route("**/api/now", resolve, { times: 1 }));
   await page.clock.fastForward(8_000);
-  assert.match((await page.textContent("#summary")) ?? "", /^The console does not respond\. No response arrived within 8 s\./);
+  assert.match(
+    (await page.textContent("#summary")) ?? "",
+    /^The console does not respond\. The data below is stale\.$/,
+  );
   await held.continue();
   await page.waitForSelector("body:not(.is-stale)");
 });

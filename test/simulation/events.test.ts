@@ -221,3 +221,16 @@ test("a split states the limit that applied to its table", async () => {
     );
   }
 });
+
+test("a table whose stream outlasts it is deleted once, and not created again", async () => {
+  const { cluster, run, of } = await start("stream");
+  const StreamSpecification = { StreamEnabled: true, StreamViewType: "KEYS_ONLY" };
+  await cluster.within(cluster.call("UpdateTable", { TableName: "Orders", StreamSpecification }));
+  await run(2_000);
+  await cluster.within(cluster.call("DeleteTable", { TableName: "Orders" }));
+  await run(2_000);
+  assert.deepEqual(
+    of("table").map(({ cause }) => cause),
+    ["created", "deleted"],
+  );
+});

@@ -59,8 +59,10 @@ function factsOf(state: ControlState, effect: ControlEffect): readonly EventFact
   }
 }
 
-/** System tables have no events. A deleted table that is kept for its streams takes the name of one. */
+/** System tables have no events. */
 function tableFacts(before: TableDefinition | undefined, after: TableDefinition | undefined): readonly EventFacts[] {
+  // A table that is kept for its streams becomes a system table, and a new record has its name until it is gone.
+  if (after?.formerName !== undefined || after?.status === "DELETING") return [];
   const [was, is] = [before, after].map((table) => (table?.name.startsWith("$") === false ? table.name : undefined));
   if (was === undefined && is !== undefined) return [{ kind: "table", cause: "created", table: is }];
   return was !== undefined && is === undefined ? [{ kind: "table", cause: "deleted", table: was }] : [];

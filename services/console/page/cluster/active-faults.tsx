@@ -41,7 +41,8 @@ export function ActiveFaults({
             {faults.map(({ id, sentence, fault, processes, until }) => (
               <li key={id}>
                 <span class="fault-text">
-                  {sentence} <span class="quiet">{processes.filter((name) => name !== fault.target).join(", ")}</span>
+                  {sentence}{" "}
+                  <span class="quiet">{processesText(processes.filter((name) => name !== fault.target))}</span>
                   <span class="rest">{until === null ? "until healed" : `${durationText(until - at)} left`}</span>
                 </span>
                 <ActionButton
@@ -58,4 +59,9 @@ export function ActiveFaults({
       </div>
     </>
   );
+}
+
+/** The parentheses keep the names from reading as the end of the fault's sentence. */
+function processesText(names: readonly string[]): string {
+  return names.length === 0 ? "" : `(${names.join(", ")})`;
 }

@@ -315,7 +315,7 @@ test("a fault from the form appears in the list and the log, and is healed", nee
   await page.waitForSelector("#faults li");
   assert.match(
     (await page.textContent("#faults li")) ?? "",
-    /az-2 and the others take 250 ms longer node-2(30|29|28) s left/,
+    /az-2 and the others take 250 ms longer \(node-2\)(30|29|28) s left/,
   );
   assert.match((await page.textContent("#events li")) ?? "", /take 250 ms longer\.$/);
   // The timeline ends with the last complete second.

@@ -137,7 +137,9 @@ class BusyCluster extends TransferCluster {
   /** Replaces a node's disk, once it leads nothing, so that it receives a snapshot of every partition. */
   async copyReplicas(name: string): Promise<void> {
     const statusOf = () => this.world.nodes.get(name)!.life?.node.status();
-    await new Promise<void>((resolve) => this.world.nodes.get(name)!.life!.node.drain(resolve));
+    // A leadership can return during the drain, because the other nodes do not know of it.
+    do await new Promise<void>((resolve) => this.world.nodes.get(name)!.life!.node.drain(resolve));
+    while (statusOf()!.groups.some(({ role }) => role === "leader"));
     const { length } = statusOf()!.groups;
     this.world.crashNode(name);
     this.world.loseDisk(name);

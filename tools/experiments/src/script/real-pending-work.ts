@@ -1,6 +1,7 @@
 // Tells whether this process waits for real work: a file, a compression or a cryptographic function. Virtual time must
 // stand still meanwhile, or the figures would depend on the machine.
 import crypto from "node:crypto";
+import fs from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
 import zlib from "node:zlib";
 
@@ -10,7 +11,7 @@ const fileRequests = /^(FSReq|CloseReq|FileHandle)/;
 
 export function watchPendingWork(): () => boolean {
   let pending = 0;
-  // Node.js lists its requests for files, but no other work of its thread pool.
+  // Node.js lists its single requests for files, but no other work of its thread pool, such as that of `readFile`.
   const count = (owner: object, names: readonly string[]): void => {
     for (const name of names) {
       const apply = (target: AnyFunction, self: unknown, values: unknown[]): unknown => {
@@ -28,9 +29,26 @@ export function watchPendingWork(): () => boolean {
       Object.defineProperty(owner, name, { value, configurable: true, writable: true });
     }
   };
-  // All asynchronous functions and streams of zlib share this method.
+  // All streams of zlib share this method.
   count(Object.getPrototypeOf(Object.getPrototypeOf(Reflect.get(zlib, "Gzip").prototype)) as object, ["_transform"]);
-  count(crypto, ["pbkdf2", "scrypt", "hkdf", "sign", "verify", "generateKey", "generateKeyPair", "generatePrime"]);
+  count(zlib, asynchronousFunctions(zlib));
+  for (const owner of [fs, fs.promises])
+    count(
+      owner,
+      asynchronousFunctions(fs).filter((name) => name in fs.promises),
+    );
+  count(crypto, [
+    "pbkdf2",
+    "scrypt",
+    "argon2",
+    "hkdf",
+    "sign",
+    "verify",
+    "generateKey",
+    "generateKeyPair",
+    "generatePrime",
+    "checkPrime",
+  ]);
   count(crypto.webcrypto.subtle, [
     "digest",
     "sign",
@@ -47,4 +65,10 @@ export function watchPendingWork(): () => boolean {
   count(Reflect.get(globalThis, "WebAssembly") as object, ["compile", "instantiate"]);
   syncBuiltinESMExports();
   return () => pending > 0 || process.getActiveResourcesInfo().some((name) => fileRequests.test(name));
+}
+
+/** Returns the names of a module's functions that also have a synchronous form. */
+function asynchronousFunctions(module: object): readonly string[] {
+  const isFunction = (name: string): boolean => typeof Reflect.get(module, name) === "function";
+  return Object.keys(module).filter((name) => isFunction(name) && isFunction(`${name}Sync`));
 }

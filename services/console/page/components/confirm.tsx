@@ -1,5 +1,6 @@
 // Asks the user before an action that cannot be undone.
 import { render, type ComponentChildren } from "preact";
+import { firstClick } from "./clicks.ts";
 import { Dialog } from "./dialog.tsx";
 
 export interface Question {
@@ -22,17 +23,15 @@ export function confirmed({ title, text, action }: Question): Promise<boolean> {
       host.remove();
       resolve(isAgreed);
     }
-    // The second click of a double click on the opening button can land on one of these.
-    const choose = (isAgreed: boolean) => (event: MouseEvent) => event.detail <= 1 && answer(isAgreed);
     addEventListener("hashchange", refuse);
     render(
       <Dialog id="confirm" title={title} onClose={refuse}>
         <p>{text}</p>
         <div class="buttons">
-          <button type="button" class="kill" onClick={choose(true)}>
+          <button type="button" class="kill" onClick={firstClick(() => answer(true))}>
             {action}
           </button>
-          <button type="button" onClick={choose(false)}>
+          <button type="button" onClick={firstClick(refuse)}>
             Cancel
           </button>
         </div>

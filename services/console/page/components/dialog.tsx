@@ -2,6 +2,7 @@
 // parent gives it a key that names its target.
 import type { ComponentChildren } from "preact";
 import { useId, useLayoutEffect, useRef } from "preact/hooks";
+import { firstClick } from "./clicks.ts";
 import "./dialog.css";
 
 interface DialogProps {
@@ -41,7 +42,7 @@ export function Dialog({ title, onClose, id, class: kind = "", children }: Dialo
       <div class="dialog-body">
         <div class="card-head">
           <h2 id={titleId}>{title}</h2>
-          <button type="button" class="close" onClick={(event) => event.detail <= 1 && onClose()}>
+          <button type="button" class="close" onClick={firstClick(onClose)}>
             Close
           </button>
         </div>

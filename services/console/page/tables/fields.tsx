@@ -125,11 +125,6 @@ export function submitWith(submit: () => unknown): (event: Event) => void {
   };
 }
 
-/** Returns a handler that ignores the second click of a double click, which may be aimed at an earlier control. */
-export function firstClick(press: () => unknown): (event: MouseEvent) => void {
-  return (event) => void (event.detail <= 1 && press());
-}
-
 /** Says that a description is being read, or why it cannot be. */
 export function ReadNotice({ what, described: { data, error } }: { what: string; described: Described<unknown> }) {
   if (error === undefined) return data === undefined ? <p class="quiet">Reading {what}…</p> : null;

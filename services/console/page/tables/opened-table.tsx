@@ -1,11 +1,12 @@
 // An opened table: its keys, the forms that read it, the results, the item editor, and the sections below them.
 import type { ComponentType } from "preact";
 import { useContext, useLayoutEffect, useState } from "preact/hooks";
+import { firstClick } from "../components/clicks.ts";
 import { constantText } from "../words.ts";
 import { Backups } from "./backups.tsx";
 import { Changes } from "./changes.tsx";
 import { isException, type Item, type Table } from "./dynamodb.ts";
-import { firstClick, ReadNotice } from "./fields.tsx";
+import { ReadNotice } from "./fields.tsx";
 import { readDraft } from "./item-drafts.ts";
 import { ItemEditor } from "./item-editor.tsx";
 import { KeyForm, StatementForm } from "./read-forms.tsx";

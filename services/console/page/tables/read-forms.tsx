@@ -1,10 +1,11 @@
 // The forms that choose what an opened table shows: one for keys and filters, and one for a PartiQL statement.
 import { useState } from "preact/hooks";
+import { firstClick } from "../components/clicks.ts";
 import { ActionError, PendingButton } from "../components/action-button.tsx";
 import { confirmed } from "../components/confirm.tsx";
 import { useAction } from "../use-action.ts";
 import type { Item, Table } from "./dynamodb.ts";
-import { firstClick, SelectField, submitWith, TextField } from "./fields.tsx";
+import { SelectField, submitWith, TextField } from "./fields.tsx";
 import { itemText } from "./plain-items.ts";
 import {
   filterOperators,

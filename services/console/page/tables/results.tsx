@@ -1,12 +1,12 @@
 // The results of a read: its progress, the items of one page, and the buttons that turn pages and save a file.
 import { useContext, useMemo, useState } from "preact/hooks";
+import { firstClick } from "../components/clicks.ts";
 import { largeBodyBytesMax } from "../../src/api/dynamodb-requests.ts";
 import { ActionError, PendingButton } from "../components/action-button.tsx";
 import { read } from "../store.ts";
 import { useAction } from "../use-action.ts";
 import { clockText, plural } from "../words.ts";
 import type { Item, Table } from "./dynamodb.ts";
-import { firstClick } from "./fields.tsx";
 import { attributeAt, cellText } from "./plain-items.ts";
 import { readAll } from "./read-items.ts";
 import { keyOf, namesOf, outlineOf, type ReadRequest } from "./table-requests.ts";

@@ -1,12 +1,13 @@
 // The settings of an opened table: its global indexes, stream and TTL, and the buttons that empty and delete it.
 import { useContext, useState } from "preact/hooks";
+import { firstClick } from "../components/clicks.ts";
 import { ActionError, PendingButton } from "../components/action-button.tsx";
 import { confirmed } from "../components/confirm.tsx";
 import { navigate } from "../navigation.ts";
 import { linkTo } from "../route.ts";
 import { constantText, plural } from "../words.ts";
 import type { Table, Writer } from "./dynamodb.ts";
-import { firstClick, KeyFields, ReadNotice, SelectField, TextField, WriteForm } from "./fields.tsx";
+import { KeyFields, ReadNotice, SelectField, TextField, WriteForm } from "./fields.tsx";
 import { createIndexRequest, type KeyPart } from "./table-requests.ts";
 import { ConnectionContext, useDescription, useStop, useWrite } from "./use-database.ts";
 import { deleteAll } from "./write-items.ts";

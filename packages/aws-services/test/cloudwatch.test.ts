@@ -60,9 +60,15 @@ const manyUses = Array.from({ length: 120 }, (_, number) => use(`key-${number}`,
 const others = { StartTime: start / 1000 + 36_000, EndTime: start / 1000 + 36_600 };
 const logged: InsightDeps = {
   follower: { map: () => ({ tables: [table] }) as unknown as ClusterMap },
-  recorder: { keyUses: () => [use("a", 0), use("b", 0), use("b", 0, true), use("b", 1), use("a", 99), ...manyUses] },
+  recorder: {
+    newest: 0,
+    keyUses: () => [use("a", 0), use("b", 0), use("b", 0, true), use("b", 1), use("a", 99), ...manyUses],
+  },
 };
-const insights: Insights = { ...logged, counts: async (...range) => loggedCounts(logged, ...range) };
+const insights: Insights = {
+  ...logged,
+  counts: async (rule, from, to) => loggedCounts(logged, rule).filter(({ at }) => at >= from && at < to),
+};
 
 function send(request: Pick<ServiceRequest, "headers" | "body"> & { readonly path?: string }) {
   const metrics = {

@@ -45,7 +45,7 @@ test("a router's later metrics reach the other routers", async () => {
     clock.wallNow = () => correct() + hours * 3_600_000;
     series.tally("ConsumedReadCapacityUnits/Orders//").add(1);
     clock.advance(60_000);
-    await setImmediate();
+    for (let turn = 0; turn < 20; turn++) await setImmediate();
   }
   const other = new StoredSeries({
     clock,

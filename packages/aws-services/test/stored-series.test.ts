@@ -9,6 +9,7 @@ import { utf8 } from "@azimuth/foundation/bytes.ts";
 import { silentLogger as log } from "@azimuth/foundation/logger.ts";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
 import { ArchivedMinutes, objectsMax } from "../src/cloudwatch/archived-minutes.ts";
+import { getMetricData } from "../src/cloudwatch/metric-data.ts";
 import { MetricsTable } from "../src/cloudwatch/metrics-table.ts";
 import { StoredSeries } from "../src/cloudwatch/stored-series.ts";
 import { MinuteSeries } from "../src/metrics/minute-series.ts";
@@ -30,17 +31,27 @@ function clusterWith(store: ObjectStore | undefined, id = "one") {
       count: (units: number, name = reads) => series.tally(name).add(units),
       crash: () => series.stop(),
       stop: async () => (await stored.storeAll(), series.stop()),
+      /** Returns the status of a query for the minutes from `first` to `last` before the current one. */
+      async status(first: number, last = 0) {
+        const Metric = { Namespace: "AWS/DynamoDB", MetricName: "ConsumedReadCapacityUnits" };
+        const response = await getMetricData(stored, {
+          MetricDataQueries: [{ Id: "m1", MetricStat: { Metric, Stat: "Sum", Period: 60 } }],
+          StartTime: (series.present - first) * 60,
+          EndTime: (series.present - last + 1) * 60,
+        });
+        return (response as { MetricDataResults: Record<string, unknown>[] }).MetricDataResults[0]!;
+      },
       async total() {
         const minutes = await stored.minutes(series.present - 1000, series.present);
         return [...minutes.values()].reduce((sum, samples) => sum + (samples.get(reads)?.sum ?? 0), 0);
       },
     };
   };
-  const passMinute = async (): Promise<void> => {
-    clock.advance(60_000);
+  const pass = async (milliseconds: number): Promise<void> => {
+    clock.advance(milliseconds);
     for (let turn = 0; turn < 20; turn++) await setImmediate();
   };
-  return { table, startRouter, passMinute };
+  return { table, startRouter, pass, passMinute: () => pass(60_000) };
 }
 
 async function objectsIn(store: ObjectStore): Promise<number> {
@@ -77,6 +88,55 @@ for (const hasArchive of [true, false]) {
     assert.deepEqual([table.table, await objectsIn(store)], [undefined, 0]);
   });
 }
+
+for (const hasTable of [true, false]) {
+  test(`a minute that a crashed router has lost is partial, ${hasTable ? "after" : "before"} the first query`, async () => {
+    const { startRouter, pass, passMinute } = clusterWith(createMemoryObjectStore());
+    const [crashing, stopping, idle, other] = ["1", "2", "3", "4"].map((number) => startRouter(`router-${number}`));
+    if (hasTable) await other!.total();
+    for (const router of [crashing!, stopping!, other!]) router.count(1);
+    await pass(1);
+    await passMinute();
+    for (const router of [crashing!, stopping!, other!]) router.count(1);
+    await pass(1);
+    crashing!.crash();
+    idle!.crash();
+    await stopping!.stop();
+    await passMinute();
+    other!.count(1);
+    await pass(1);
+    const results = [
+      await other!.status(2, 2),
+      await other!.status(1, 1),
+      await other!.status(0),
+      await other!.status(2),
+    ];
+    assert.deepEqual(
+      results.map(({ StatusCode }) => StatusCode),
+      ["Complete", "PartialData", "Complete", "PartialData"],
+    );
+    assert.match(
+      JSON.stringify(results[1]!["Messages"]),
+      /"Value":"The data lack the minute [\d:TZ.-]+ of router-1\. /,
+    );
+    assert.equal(await other!.total(), 6);
+  });
+}
+
+test("a mark that could not be stored is stored later in its minute", async () => {
+  const store = createMemoryObjectStore();
+  let isDown = true;
+  const put: ObjectStore["put"] = (...given) =>
+    isDown ? Promise.reject(new StoreProblem("Unavailable", "down")) : store.put(...given);
+  const { startRouter, pass } = clusterWith({ ...store, put });
+  const router = startRouter();
+  router.count(1);
+  await pass(1);
+  isDown = false;
+  await pass(5000);
+  router.crash();
+  assert.equal((await startRouter().status(1))["StatusCode"], "PartialData");
+});
 
 test("the archive holds a limited number of minutes, which then move to the table", async () => {
   const store = createMemoryObjectStore();

@@ -79,3 +79,5 @@ function partitionMessages({ partition, table, readsOver, writesOver }: Partitio
 function meaningOf(reason: string): string {
   return meanings[reason.replace(/^(Table|Index)(Read|Write)/, "")] ?? "a limit was exceeded";
 }
+
+export const hotKeysScope = "The keys are counted among the requests that are still in the routers' request logs.";

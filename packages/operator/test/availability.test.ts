@@ -96,12 +96,15 @@ test("a dead router fails requests only if it is an endpoint, and a dead balance
 
 test("an injected fault counts without any traffic, as far as it selects requests", async () => {
   const errors = { kind: "responses", effect: "InternalServerError" } as const;
+  const succeeding = { succeeded: 5, failed: 0, error: "", hasJustSucceeded: true };
   for (const [evidence, state] of [
     [active(errors), "unavailable"],
     [active(errors, ["router-2"]), "partial"],
     [active({ ...errors, percent: 10 }), "partial"],
     [active({ ...errors, table: "Things" }), "partial"],
-    [active({ ...errors, nth: 1 }), "available"],
+    [active({ ...errors, nth: 1 }), "unknown"],
+    [active({ ...errors, times: 3 }), "unknown"],
+    [{ ...active({ ...errors, times: 3 }), traffic: succeeding }, "available"],
     [active({ ...errors, effect: "late", ms: 50 }), "delayed"],
     [active({ kind: "endpoint", effect: "silent" }), "unavailable"],
     [active({ kind: "slow-disk", target: "az-1", ms: 9_000 }, ["node-1", "node-4"]), "available"],

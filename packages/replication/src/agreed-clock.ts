@@ -91,6 +91,16 @@ export class AgreedClock {
     return size > 0 && 2 * newer.length <= size;
   }
 
+  /**
+   * Returns whether this node's clock has jumped, and readings from before the jump overrule it. The monotonic clock
+   * stands still during a suspension, so they may show the time at which one began.
+   */
+  isStale(): boolean {
+    if (this.#update().verdict !== "overruled") return false;
+    const voters = votersAmong(this.#readings(), this.#clock.now());
+    return 2 * voters.filter(({ sentAfter }) => sentAfter >= this.#jumpedAt).length < voters.length;
+  }
+
   /** Returns the dispute to report. One that has ended is reported until `isRecorded`. Call it periodically. */
   dispute(isRecorded: () => boolean): DisputedTimes | undefined {
     const jumpedAt = this.#observeJumps(this.#update());
@@ -170,8 +180,7 @@ export class AgreedClock {
 
 function vote(ownMs: number, readings: readonly Reading[], now: number): Vote {
   if (readings.length === 0) return { verdict: "unchecked", offsetMs: ownMs };
-  const present = readings.filter(({ receivedAt }) => now - receivedAt < absentAfterMs);
-  const voters = present.length > 0 ? present : readings;
+  const voters = votersAmong(readings, now);
   if (voters.length === 1) {
     const [peer, absent] = readings.toSorted((one, other) => other.receivedAt - one.receivedAt);
     return voteOfTwo(ownMs, peer!, absent);
@@ -179,6 +188,11 @@ function vote(ownMs: number, readings: readonly Reading[], now: number): Vote {
   const sorted = [ownMs, ...voters.map(({ offsetMs }) => offsetMs)].sort((one, other) => one - other);
   const middle = (sorted.length - 1) / 2;
   return decided(ownMs, clamp(ownMs, sorted[Math.floor(middle)]!, sorted[Math.ceil(middle)]!));
+}
+
+function votersAmong(readings: readonly Reading[], now: number): readonly Reading[] {
+  const present = readings.filter(({ receivedAt }) => now - receivedAt < absentAfterMs);
+  return present.length > 0 ? present : readings;
 }
 
 function voteOfTwo(ownMs: number, { offsetMs: peerMs, sample }: Reading, absent: Reading | undefined): Vote {

@@ -418,7 +418,12 @@ export class EventLog {
     if (this.#outageSince === undefined && lasting.length > 0) {
       this.#outageSince = lasting.reduce((first, { since }) => Math.min(first, since), at);
       const all = partitions.length;
-      const which = count === all ? `All ${all} partitions have` : `${count} of ${all} partitions have`;
+      const which =
+        all === 1
+          ? "The only partition has"
+          : count === all
+            ? `All ${all} partitions have`
+            : `${count} of ${all} partitions have`;
       this.note(at, `${which} no leader: requests for them wait, or fail`, "bad");
     } else if (this.#outageSince !== undefined && count === 0) {
       const ms = at - this.#outageSince;

@@ -162,6 +162,16 @@ test("binary keys are shown in base64, and keys of deleted tables not at all", (
   assert.equal(keyText(key!, []), undefined);
 });
 
+test("the uses of a table's keys are those of the logged requests after a number", () => {
+  const { recorder, note } = startRecorder();
+  const users = definitions.find(({ name }) => name === "users")!;
+  for (const S of ["dropped", "a"]) note("PutItem", { TableName: "users", Item: { id: { S } } });
+  note("PutItem", { TableName: "events", Item: { seq: { N: "1" }, feed: { S: "other" } } });
+  note("PutItem", { TableName: "users", Item: { id: { S: "b" } } });
+  const keysAfter = (after: number) => [...recorder.keyUses(users, "item", after)].flatMap(({ key }) => key);
+  assert.deepEqual([0, 2, 4].map(keysAfter), [["a", "b"], ["b"], []]);
+});
+
 test("readers continue after the last number they saw, and learn how many requests they missed", () => {
   const { recorder, note } = startRecorder();
   for (let i = 0; i < 5; i++) note("PutItem", put);

@@ -29,6 +29,8 @@ import { operationByAction, typicalRequest } from "./typical-request.ts";
 
 type ExplainerDeps = RootKeyDeps & TableGateDeps;
 
+const sessionName = /^(?:arn:aws:sts::\d+:)?assumed-role\/([^/]+)\/([^/]+)$/;
+
 export function createExplainer(deps: ExplainerDeps): AwsService {
   return {
     api: awsApis.azimuth,
@@ -49,7 +51,8 @@ export function createExplainer(deps: ExplainerDeps): AwsService {
 /** Explains a hypothetical request. It has the caller's network origin, unless Context overrides that. */
 function explainAccess(deps: ExplainerDeps, input: Input, requester: Sender): object {
   const { accountStore, authorizer, tables } = deps;
-  const identity = namedIdentity(accountStore.copy.account, input.text("Principal"), requester.now);
+  const principal = input.text("Principal");
+  const identity = namedIdentity(accountStore.copy.account, principal, requester.now);
   const { name, operation } = namedOperation(input.text("Operation"));
   const { Request: written = {}, Context } = input.members;
   const entries = Object.entries(objectIn(Context)).map(([key, value]) => [nameIn(key), nameIn(value)] as const);
@@ -74,7 +77,14 @@ function explainAccess(deps: ExplainerDeps, input: Input, requester: Sender): ob
   if (typical === undefined) validate(operation, request, { ...tables, now: requester.now, ...(keys && { keys }) });
   const own = needsOf(operation.name, request, tables).map((need) => authorizer.explain(sender, need));
   if (own.length === 0) throw validationException(`${name} would execute nothing: no statement is well formed`);
-  return { Explanations: [...own, ...kmsExplanations] };
+  const explanations = [...own, ...kmsExplanations];
+  return { Explanations: sessionName.test(principal) ? explanations.map(withUnknownSession) : explanations };
+}
+
+/** Only a session's token has its policies and tags, which can deny or allow a request. */
+function withUnknownSession(explanation: Explanation): Explanation {
+  const condition = "This holds only if the session has no policy and no tags, which its ARN does not show.";
+  return { ...explanation, sentence: `${explanation.sentence} ${condition}` };
 }
 
 function validate(operation: AdmittedRequest["operation"], request: unknown, context: ParseContext): void {
@@ -99,7 +109,7 @@ function namedOperation(written: string) {
 /** Resolves `root`, `user/NAME`, `role/NAME`, `assumed-role/NAME/SESSION`, the ARN of any of them, or a bare name. */
 function namedIdentity(account: Account, principal: string, now: number): Identity {
   if (principal === "root" || principal === rootArn(account.id)) return identityOf(account);
-  const [, role, name] = /^(?:arn:aws:sts::\d+:)?assumed-role\/([^/]+)\/([^/]+)$/.exec(principal) ?? [];
+  const [, role, name] = sessionName.exec(principal) ?? [];
   const holder =
     role !== undefined
       ? account.find("role", role)

@@ -9,7 +9,7 @@ import { ArchiveDamage, readWhole, type ObjectStore } from "@azimuth/archive/obj
 import { fromUtf8, utf8 } from "@azimuth/foundation/bytes.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 
-/** One minute of one process, as the texts of its items. */
+/** One minute of one process, as the texts of its items. One without parts is the mark of an open minute. */
 export interface PackedMinute {
   readonly minute: number;
   readonly process: string;
@@ -41,7 +41,8 @@ export class ArchivedMinutes {
     const last = minutes.at(-1);
     if (last === undefined) return true;
     if ((await this.#keys()).length >= objectsMax) return false;
-    const key = metricsKey(this.#deps.clusterId(), last.minute, last.process);
+    // A process has one object for its latest mark, which must not replace data.
+    const key = metricsKey(this.#deps.clusterId(), last.parts.length === 0 ? 0 : last.minute, last.process);
     await this.#deps.store.put(key, utf8(JSON.stringify(minutes)));
     this.#mayHaveObjects = true;
     return true;

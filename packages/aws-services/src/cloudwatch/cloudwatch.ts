@@ -15,7 +15,12 @@ const queryApi = { version: "2010-08-01", namespace: "http://monitoring.amazonaw
 
 export function createCloudWatch(deps: ClusterMetricsDeps): AwsService {
   const opened = openClusterMetrics({ ...deps, random: deps.random.split("metrics") });
-  return { ...cloudWatchApi(opened), beforeStop: () => opened.metrics.storeAll() };
+  return {
+    ...cloudWatchApi(opened),
+    start: () => opened.keyUses.start(),
+    beforeStop: () => opened.metrics.storeAll(),
+    stop: () => opened.keyUses.stop(),
+  };
 }
 
 export function cloudWatchApi({ clock, metrics, alarms, insights }: ClusterMetrics): AwsService {

@@ -1,5 +1,6 @@
 // Assembles CloudWatch's state: this router's metrics, those that all routers have stored, and the alarms.
 import type { ObjectStore } from "@azimuth/archive/object-store.ts";
+import type { MapFollower } from "@azimuth/cluster/map/map-follower.ts";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { ArchivedMinutes } from "./archived-minutes.ts";
@@ -14,6 +15,7 @@ import type { MetricsSource } from "./points.ts";
 
 export interface ClusterMetricsDeps
   extends Omit<SystemTableDeps, "parseContext">, InsightDeps, Pick<StoredSeriesDeps, "keepsMetrics"> {
+  readonly follower: Pick<MapFollower, "map" | "onChange">;
   /** The archive, if the cluster has one. */
   readonly archive?: ObjectStore | undefined;
   readonly log: Logger;
@@ -30,7 +32,9 @@ export interface ClusterMetrics {
   readonly insights: Insights;
 }
 
-export function openClusterMetrics(deps: ClusterMetricsDeps): ClusterMetrics & { readonly metrics: StoredSeries } {
+export function openClusterMetrics(
+  deps: ClusterMetricsDeps,
+): ClusterMetrics & { readonly metrics: StoredSeries; readonly keyUses: StoredKeyUses } {
   const { clock, region, accountId, series, log } = deps;
   const store = deps.keepsMetrics === true ? deps.archive : undefined;
   const table = new MetricsTable({ ...deps, parseContext: { region, accountId } });
@@ -39,5 +43,5 @@ export function openClusterMetrics(deps: ClusterMetricsDeps): ClusterMetrics & {
   const alarms = new Alarms({ ...deps, metrics, table });
   series.onClose(() => alarms.minuteClosed());
   const keyUses = new StoredKeyUses({ ...deps, table });
-  return { clock, metrics, alarms, insights: { ...deps, counts: (...range) => keyUses.counts(...range) } };
+  return { clock, metrics, alarms, keyUses, insights: { ...deps, counts: (...range) => keyUses.counts(...range) } };
 }

@@ -21,7 +21,10 @@ export interface KeyUse {
 export interface InsightDeps {
   readonly follower: Pick<MapFollower, "map">;
   readonly syncMap?: SyncMap;
-  readonly recorder: { keyUses(table: TableDefinition, of: InsightRule["of"]): Iterable<KeyUse> };
+  readonly recorder: {
+    readonly newest: number;
+    keyUses(table: TableDefinition, of: InsightRule["of"], after: number): Iterable<KeyUse>;
+  };
 }
 
 export interface KeyCount {
@@ -90,10 +93,10 @@ export async function getInsightRuleReport(deps: Insights, input: Members): Prom
   };
 }
 
-/** Returns a count of 1 for each access in this router's log that the rule counts, from `from` until before `to`. */
-export function loggedCounts({ recorder }: InsightDeps, { table, rule }: Rule, from: number, to: number): KeyCount[] {
-  return [...recorder.keyUses(table, rule.of)]
-    .filter(({ at, isThrottled }) => at >= from && at < to && (rule.counts !== "throttled" || isThrottled))
+/** Returns a count of 1 for each access that the rule counts in this router's log, after request number `after`. */
+export function loggedCounts({ recorder }: InsightDeps, { table, rule }: Rule, after = 0): KeyCount[] {
+  return [...recorder.keyUses(table, rule.of, after)]
+    .filter(({ isThrottled }) => rule.counts !== "throttled" || isThrottled)
     .map(({ key, at }) => ({ key, at, count: 1 }));
 }
 

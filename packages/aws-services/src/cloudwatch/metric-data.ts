@@ -5,7 +5,16 @@ import { nameOfSeries, namespaceOf, seriesNamed, unitOf, type Dimensions, type S
 import { evaluate, wordsIn, type Result } from "./expression.ts";
 import { GraphBuilder, isList, type Graph } from "./graph.ts";
 import { flagIn, needed, numberIn, structureIn, structuresIn, textIn, textsIn, timeIn, type Members } from "./input.ts";
-import { checkedStatistic, minutesIn, periodOf, pointsOf, samplesBy, type MetricsSource, type Span } from "./points.ts";
+import {
+  checkedStatistic,
+  minutesIn,
+  periodOf,
+  pointsOf,
+  samplesBy,
+  type MetricsSource,
+  type Minutes,
+  type Span,
+} from "./points.ts";
 import { cloudWatchError } from "./errors.ts";
 
 /** ListMetrics returns the metrics that had data in this many recent minutes. */
@@ -13,6 +22,7 @@ const listedMinutes = 180;
 const metricsPerPage = 500;
 const queriesMax = 500;
 const pointsMax = 1440;
+const messagesMax = 10;
 /** CloudWatch's limit, in characters. */
 const expressionLengthMax = 2048;
 
@@ -102,7 +112,10 @@ export async function getMetricData(source: MetricsSource, input: Members): Prom
   const queries = structuresIn(input, "MetricDataQueries");
   checkQueries(queries);
   const builder = new GraphBuilder();
-  const resultOf = await graphsOf(source, queries, spanIn(input), builder);
+  let read: Minutes | undefined;
+  const noting: MetricsSource = { minutes: async (first, last) => (read = await source.minutes(first, last)) };
+  const resultOf = await graphsOf(noting, queries, spanIn(input), builder);
+  const status = statusOf(read?.gaps ?? []);
   const isAscending = textIn(input, "ScanBy") === "TimestampAscending";
   const results = queries
     .filter((query) => flagIn(query, "ReturnData") !== false)
@@ -118,11 +131,23 @@ export async function getMetricData(source: MetricsSource, input: Members): Prom
           Label: isList(result) ? [label, graph.label].join(" ").trim() : isMetric ? graph.label : (label ?? id),
           Timestamps: points.map(([time]) => new Date(time)),
           Values: points.map(([, value]) => value),
-          StatusCode: "Complete",
+          ...status,
         };
       });
     });
   return { MetricDataResults: results, Messages: [] };
+}
+
+/** A gap concerns every result, because nobody knows which series it had. */
+function statusOf(gaps: NonNullable<Minutes["gaps"]>): object {
+  if (gaps.length === 0) return { StatusCode: "Complete" };
+  const Messages = gaps.slice(0, messagesMax).map(({ minute, router }) => ({
+    Code: "PartialData",
+    Value:
+      `The data lack the minute ${new Date(minute * minuteMs).toISOString()} of ${router}. ` +
+      "A router stores a minute when it ends, and loses it in a crash.",
+  }));
+  return { StatusCode: "PartialData", Messages };
 }
 
 /** Checks the queries of a request. Stored alarms are not checked again, because they may be older than the limit. */

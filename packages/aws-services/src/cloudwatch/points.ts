@@ -6,7 +6,12 @@ import { cloudWatchError } from "./errors.ts";
 /** The metrics of the whole cluster. */
 export interface MetricsSource {
   /** Returns the minutes from `first` to `last` that have data. */
-  minutes(first: number, last: number): Promise<ReadonlyMap<number, Minute>>;
+  minutes(first: number, last: number): Promise<Minutes>;
+}
+
+export interface Minutes extends ReadonlyMap<number, Minute> {
+  /** The minutes in which a router had traffic that they lack. */
+  readonly gaps?: readonly { readonly minute: number; readonly router: string }[];
 }
 
 /** Values by the start time of their period in milliseconds, ascending. */

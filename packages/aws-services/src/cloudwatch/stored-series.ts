@@ -1,13 +1,13 @@
 // The metrics of the whole cluster: this router's from memory, merged with those that all routers have stored in the
 // table $metrics. Each router stores every completed minute. A router that shuts down also stores the unfinished
-// minute, which a crash loses.
+// minute. A crash loses it, so a router marks each minute at its first traffic, and a mark without data is a gap.
 //
 // Until the table exists, the minutes go to the archive (archived-minutes.ts). The table is created by the first query,
 // or when the archive has no room for more, or at once if there is no archive. Gauges alone cause none of this, so an
 // idle cluster writes nothing.
 import { StoreProblem } from "@azimuth/archive/object-store.ts";
 import { logJobFailure } from "@azimuth/consumers/job-failure.ts";
-import type { Clock } from "@azimuth/foundation/clock.ts";
+import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { Logger } from "@azimuth/foundation/logger.ts";
 import { textOf } from "@azimuth/consumers/state-table.ts";
 import type { MetricsTable } from "./metrics-table.ts";
@@ -15,6 +15,7 @@ import type { Minute, MinuteSeries } from "../metrics/minute-series.ts";
 import { addSamples, type Sample } from "../metrics/samples.ts";
 import { isState, seriesNamed } from "../metrics/series.ts";
 import type { ArchivedMinutes, PackedMinute } from "./archived-minutes.ts";
+import type { Minutes } from "./points.ts";
 import { charactersMax, processNameOf, putMinute, readMinutes } from "./stored-minutes.ts";
 
 export interface StoredSeriesDeps {
@@ -30,6 +31,8 @@ export interface StoredSeriesDeps {
 
 /** How long a shutdown waits for the last minute to be stored, which needs a quorum. */
 const lastStoreMsMax = 1000;
+const markRetryMs = 2000;
+const noSamples = "{}";
 
 /** A sample as it is stored. `spread` is its histogram. */
 type Packed = readonly [sum: number, count: number, minimum: number, maximum: number, spread?: readonly number[]];
@@ -39,6 +42,8 @@ export class StoredSeries {
   readonly #process: string;
   #storedUntil = 0;
   #isStoring = false;
+  #markedMinute: number | undefined;
+  #markTimer: Timer | undefined;
 
   constructor(deps: StoredSeriesDeps) {
     this.#deps = deps;
@@ -48,6 +53,36 @@ export class StoredSeries {
       this.#storedUntil = Math.min(this.#storedUntil, closed - 1);
       void this.store();
     });
+    deps.series.onOpen((name) => {
+      const { series, table, keepsMetrics } = deps;
+      if (this.#markedMinute === series.present || isState(seriesNamed(name).metric)) return;
+      if (table.table === undefined && keepsMetrics !== true) return;
+      this.#markedMinute = series.present;
+      this.#markAfter(0, series.present);
+    });
+  }
+
+  /** Marks the current minute outside the request that has opened it, and retries while the minute lasts. */
+  #markAfter(delayMs: number, minute: number): void {
+    const { clock, series } = this.#deps;
+    this.#markTimer = clock.after(delayMs, async () => {
+      if (minute !== series.present || (await this.#mark(minute))) return;
+      if (this.#markTimer !== undefined) this.#markAfter(markRetryMs, minute);
+    });
+  }
+
+  /** Returns whether the mark is stored. It does not create the table. */
+  async #mark(minute: number): Promise<boolean> {
+    const { table, archived } = this.#deps;
+    const mark = { minute, process: this.#process, parts: [] };
+    try {
+      if (table.table === undefined) return (await archived?.add([mark])) === true;
+      await this.#write(mark);
+      return true;
+    } catch (error) {
+      this.#logFailure(error);
+      return false;
+    }
   }
 
   /** Stores the completed minutes not yet stored. A failure is retried a minute later. */
@@ -62,6 +97,8 @@ export class StoredSeries {
   /** Stores the unfinished minute too, for a router that is about to exit. */
   storeAll(): Promise<void> | undefined {
     const { clock, series } = this.#deps;
+    this.#markTimer?.cancel();
+    this.#markTimer = undefined;
     if (!this.#hasWork(series.present)) return undefined;
     return new Promise((resolve) => {
       const timer = clock.after(lastStoreMsMax, resolve);
@@ -104,6 +141,9 @@ export class StoredSeries {
   }
 
   async #write({ minute, process, parts }: PackedMinute): Promise<void> {
+    // Earlier versions read a mark as a minute without samples.
+    if (parts.length === 0)
+      await putMinute(this.#deps.table, { minute, process, item: { samples: { S: noSamples } } }, {});
     for (const [part, text] of parts.entries()) {
       await putMinute(this.#deps.table, { minute, process, item: { samples: { S: text } } }, { part });
     }
@@ -116,7 +156,7 @@ export class StoredSeries {
   }
 
   /** Returns the minutes of all routers. The first call creates the table. */
-  async minutes(first: number, last: number): Promise<ReadonlyMap<number, Minute>> {
+  async minutes(first: number, last: number): Promise<Minutes> {
     const { series, table } = this.#deps;
     if (table.table === undefined) {
       await table.make();
@@ -127,10 +167,14 @@ export class StoredSeries {
     const own = series.minutes(first, last);
     for (const [minute, samples] of own) found.set(minute, new Map(samples));
     const stored = await readMinutes(table, { prefix: "", first, last, present: series.present });
-    for (const { minute, process, item } of stored) {
-      if (process !== this.#process || !own.has(minute)) add(found, minute, textOf(item, "samples"));
-    }
-    return found;
+    const others = stored.filter(({ minute, process }) => process !== this.#process || !own.has(minute));
+    const data = others.filter(({ item }) => textOf(item, "samples") !== noSamples);
+    for (const { minute, item } of data) add(found, minute, textOf(item, "samples"));
+    const complete = new Set(data.map(({ minute, process }) => `${minute}/${process}`));
+    const gaps = others
+      .filter(({ minute, process }) => !complete.has(`${minute}/${process}`))
+      .map(({ minute, process }) => ({ minute, router: process.split("/")[0]! }));
+    return Object.assign(found, { gaps });
   }
 }
 

@@ -21,6 +21,7 @@ export class MinuteSeries {
   #minute: number;
   #timer: Timer | undefined;
   readonly #listeners: ((closed: number) => void)[] = [];
+  readonly #openListeners: ((series: string) => void)[] = [];
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -46,10 +47,18 @@ export class MinuteSeries {
     this.#listeners.push(listener);
   }
 
+  /** Calls `listener` when a series gets its tally for the current minute. */
+  onOpen(listener: (series: string) => void): void {
+    this.#openListeners.push(listener);
+  }
+
   /** Returns a series' tally, which is valid until the current minute ends. `isSpread` adds a histogram. */
   tally(series: string, isSpread = false): Tally {
     let tally = this.#open.get(series);
-    if (tally === undefined) this.#open.set(series, (tally = new Tally(isSpread)));
+    if (tally === undefined) {
+      this.#open.set(series, (tally = new Tally(isSpread)));
+      for (const listener of this.#openListeners) listener(series);
+    }
     return tally;
   }
 

@@ -5,6 +5,7 @@ import type { ClocksCheckedEvent } from "@azimuth/cluster/control/commands.ts";
 import type { GroupReport } from "@azimuth/cluster/control/node-report.ts";
 import { clockToleranceMs, offsetOf, type FastClock } from "@azimuth/model/archives/archive-time.ts";
 import type { TableDefinition } from "@azimuth/model/table.ts";
+import type { AgreedClock } from "@azimuth/replication/agreed-clock.ts";
 import { nodeOfReplica } from "@azimuth/replication/host-api.ts";
 import { tablesWithRecovery } from "../decide/archives/clock-shifts.ts";
 import { command, type Action } from "./action.ts";
@@ -84,6 +85,15 @@ export class ArchiveClockWatch {
     if (!times.every((time) => time !== undefined)) return { tableId };
     return { tableId, since: timeOfDay(view, Math.min(...times)) };
   }
+}
+
+/** Returns whether the cluster's time may be that before a suspension, which makes right timestamps look ahead. */
+export function hasOldReadings(agreedClock: AgreedClock | undefined, view: ClusterView): boolean {
+  if (agreedClock === undefined) return false;
+  if (agreedClock.isUndecided() || agreedClock.isStale()) return true;
+  // Heartbeats show a jump sooner than reports do.
+  const { verdict, time } = agreedClock.read();
+  return verdict === "confirmed" && time - latestTime(view.time) > clockToleranceMs;
 }
 
 /** Returns whether the table needs a shift. Until then its archive cannot be complete for any time of day. */

@@ -25,7 +25,7 @@ import {
   type Observations,
   type ReceivedReport,
 } from "./observations.ts";
-import { ArchiveClockWatch, hasFutureTimestamps } from "./archive-clocks.ts";
+import { ArchiveClockWatch, hasFutureTimestamps, hasOldReadings } from "./archive-clocks.ts";
 import { latestTime, type ClusterTime } from "./cluster-time.ts";
 import { isBusy } from "./colocate-leaders.ts";
 import { GroupViews } from "./group-views.ts";
@@ -142,7 +142,7 @@ export function createAutoadmin(deps: AutoadminDeps, options: AutoadminOptions):
       memory.transfers.review(view.group, now);
       if (isBusy(view)) memory.lastBusyAt = now;
       const ofPartitions = planUnsettled(view, memory);
-      const shifts = deps.agreedClock?.isUndecided() === true ? [] : memory.archiveClocks.plan(view);
+      const shifts = hasOldReadings(deps.agreedClock, view) ? [] : memory.archiveClocks.plan(view);
       for (const action of [...planDisputes(view), ...plan(view, ofPartitions), ...shifts]) execute(action);
     },
     runTables(state) {

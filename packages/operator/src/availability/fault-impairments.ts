@@ -5,7 +5,7 @@ import type { CurrentFault, Fault } from "@azimuth/faults/fault.ts";
 import { describeFault, isResponseFault } from "@azimuth/faults/fault-names.ts";
 import { namesKeys, withKeysHidden } from "@azimuth/faults/key-filter.ts";
 import { rampLevel, rampOf } from "@azimuth/faults/ramp.ts";
-import { failing, type Impairment } from "./impairment.ts";
+import { failing, unknown, type Impairment } from "./impairment.ts";
 
 type RequestFault = Extract<Fault, { readonly kind: "responses" | "endpoint" }>;
 
@@ -23,12 +23,12 @@ export function faultImpairments(
     const { fault, processes } = active;
     if (!isResponseFault(fault)) return [];
     const percent = (fault.percent ?? 100) * strengthOf(active, at);
-    // A fault for a number of calls stays active when it is used up, so only the traffic can show its effect.
-    const isLimited = (fault.nth ?? fault.times) !== undefined;
-    if (percent === 0 || isLimited || !routers.some((name) => processes.includes(name))) return [];
+    if (percent === 0 || !routers.some((name) => processes.includes(name))) return [];
     const { effect } = fault;
     // The console's guest login reads this too.
     const cause = `a fault is active (${describeFault(withKeysHidden(fault))})`;
+    // A fault for a number of calls stays active when it is used up, so only the traffic can show its effect.
+    if ((fault.nth ?? fault.times) !== undefined) return [unknown(cause)];
     if (effect === "partial") return [{ state: "delayed", effect: "some batches are processed only in part", cause }];
     if (propertiesOf(fault).delays === "responses") {
       const isTotal = percent === 100 && matchesAll(fault) && routers.every((name) => processes.includes(name));

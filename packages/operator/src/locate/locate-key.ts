@@ -43,7 +43,8 @@ export async function locateKey(
   }
   const status = await deps.status();
   const map = await readMap(deps.fetchJson, sources, status, table);
-  if (map === undefined) return failure(502, "No storage node responds with the cluster map.");
+  if (map === undefined)
+    return failure(502, "No storage node responds with the cluster map. The cluster may still be starting.");
   return locateInMap(map, status, request);
 }
 

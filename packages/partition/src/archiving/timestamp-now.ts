@@ -18,6 +18,14 @@ export function timestampNow(deps: PartitionDeps, { descriptor, changeClock }: R
   return timestamp < reached - clockToleranceMs ? reached : timestamp;
 }
 
+/** Returns whether a leader must wait for its peers' readings before it dates a change. */
+export function mustWaitForTime({ agreedClock, host }: PartitionDeps, { descriptor }: ReplicaState): boolean {
+  if (agreedClock === undefined) return false;
+  if (agreedClock.isUndecided()) return true;
+  // This wait has no limit, so only a leader takes it that could not commit without a peer anyway.
+  return agreedClock.isStale() && (host.status(descriptor.partition)?.config.voters.length ?? 0) > 1;
+}
+
 /** Notes a timestamp that the control plane has seen pass. Call it periodically. */
 export function notePassed({ clock, agreedClock }: PartitionDeps, { changeClock }: ReplicaState, time: number): void {
   const verdict = agreedClock?.read().verdict;

@@ -30,7 +30,7 @@ import { isKeyOfTable } from "@azimuth/storage/keys/item-key.ts";
 import { isLockKey } from "@azimuth/storage/keys/lock-key.ts";
 import { versionKey } from "@azimuth/storage/keys/version-key.ts";
 import type { ArchiveWork } from "../archiving/archive-work.ts";
-import { timestampNow } from "../archiving/timestamp-now.ts";
+import { mustWaitForTime, timestampNow } from "../archiving/timestamp-now.ts";
 import type { PartitionDeps } from "../deps.ts";
 import { encodeEntry } from "../entry-codec.ts";
 import { isExclusive, type GlobalWork } from "../global/global-work.ts";
@@ -280,7 +280,7 @@ class LeaderWritePath implements WritePath {
       for (const key of pending.task.keys) if (isKeyOfTable(key, tableId)) addKey(versionKey(key));
     }
     const decide = (values: readonly (Uint8Array | undefined)[]): void => {
-      if (this.#state.archive.isOpen && this.#deps.agreedClock?.isUndecided() === true) {
+      if (this.#state.archive.isOpen && this.#state.readyTerm === term && mustWaitForTime(this.#deps, this.#state)) {
         return void this.#deps.clock.after(clockPollMs, () => decide(values));
       }
       let position = 0;

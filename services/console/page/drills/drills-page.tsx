@@ -50,7 +50,7 @@ export function DrillsPage({ route, picture }: PageProps) {
           ))}
           <p class="quiet">
             {data !== undefined && finished.length === 0 && "No drill has finished yet. "}
-            The reports of <code>azimuth drill run</code> appear here too. {data?.retention}
+            The reports of <code>azimuth drill run</code> on this cluster appear here too. {data?.retention}
           </p>
         </section>
       </div>

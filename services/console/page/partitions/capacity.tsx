@@ -1,7 +1,7 @@
 // Shows the capacity that tables consume, what it would cost on DynamoDB, and what was or would have been throttled.
 // It is polled less often than the rest of the page, because the routers scan their request records to compute it.
 import { useMemo } from "preact/hooks";
-import { usageName } from "@azimuth/operator/capacity-messages.ts";
+import { hotKeysScope, usageName } from "@azimuth/operator/capacity-messages.ts";
 import type { CapacityReport } from "@azimuth/operator/capacity-report.ts";
 import { costReport, dollarsText } from "@azimuth/operator/cost/cost-report.ts";
 import type { Picture } from "../cluster/picture.ts";
@@ -99,8 +99,8 @@ function Usage({ report, picture }: { readonly report: CapacityReport; readonly 
       <p class="quiet">
         {rows.length > rowsMax && `The list has the ${rowsMax} busiest of ${rows.length.toLocaleString("en")}. `}
         The costs are US dollars on DynamoDB in {prices.region}, at the Standard class's prices of {prices.date}. A
-        month extrapolates the last hour and includes storage. <code>azimuth cost</code> has every table, in both
-        classes.
+        month extrapolates the last hour, or the time since a table's first request if that is shorter, and includes
+        storage. <code>azimuth cost</code> has every table, in both classes.
       </p>
     </>
   );
@@ -119,6 +119,7 @@ function HotKeys({ keys }: Pick<CapacityReport, "keys">) {
           </li>
         ))}
       </ul>
+      <p class="quiet">{hotKeysScope}</p>
     </>
   );
 }

@@ -106,7 +106,10 @@ export class TourCluster {
       const value = await attempt();
       if (value !== undefined) return value;
     }
-    throw new ControlError(504, `The tour waited ${waitMsMax / 1000} s for ${what}.`);
+    throw new ControlError(
+      504,
+      `The step failed after a wait of ${waitMsMax / 1000} s for ${what}. The machine may be overloaded; try again.`,
+    );
   }
 
   async createTable(): Promise<void> {

@@ -79,6 +79,11 @@ export class Recorder {
     return this.#options.traces;
   }
 
+  /** The number of the latest recorded request. */
+  get newest(): number {
+    return this.#newest;
+  }
+
   /** Whether any request has been dropped from the log. */
   get hasDiscarded(): boolean {
     return this.#oldest > 1;
@@ -197,9 +202,12 @@ export class Recorder {
     return requests;
   }
 
-  /** Yields each recorded access to an item of the table, with its full key or its partition key as text. */
-  *keyUses(table: TableDefinition, of: "item" | "partition"): Iterable<KeyUse> {
-    for (const { keys, error, began } of this.all()) {
+  /** Yields each access to an item of the table after request number `after`, with its full or its partition key. */
+  *keyUses(table: TableDefinition, of: "item" | "partition", after = 0): Iterable<KeyUse> {
+    for (let number = Math.max(after + 1, this.#oldest); number <= this.#newest; number++) {
+      // Each rule of each table reads every request.
+      if (!this.#ring.hasKeyOf(number, table.tableId)) continue;
+      const { keys, error, began } = this.#ring.get(number);
       for (const key of keys) {
         if (key.tableId !== table.tableId || (key.isRange && of === "item")) continue;
         const { partition, sort } = keyValueTexts({ ...key, isRange: of === "partition" }, table);

@@ -79,6 +79,12 @@ export class RequestRing {
     };
   }
 
+  /** Returns whether a request has a key of the table, without the cost of decoding its strings. */
+  hasKeyOf(number: number, tableId: number): boolean {
+    const { keys } = this.#requests[number % this.#requests.length] as RecordedRequest;
+    return keys.some((key) => key.tableId === tableId);
+  }
+
   setStatus(number: number, status: number): void {
     this.#numbers[(number % this.#requests.length) * numbersPerSlot + at.status] = status;
   }

@@ -74,6 +74,12 @@ test("a column that may have versions or amounts is rejected until it has a type
   }
 });
 
+test("years and months are rejected until they have a type, if October would lose its zero", async () => {
+  await assert.rejects(read({ A: ["22.04", "22.10", "24.04"] }), /22\.10 can be the number 22\.1 or text/);
+  await assert.rejects(read({ A: ["2026.09", "2026.10"] }), /2026\.10 can be the number 2026\.1 or text/);
+  assert.deepEqual((await read({ A: ["22.04", "22.10", "24.99"] }))["A"], ["N 22.04", "N 22.1", "N 24.99"]);
+});
+
 test("decimals are numbers as programs and people write them", async () => {
   for (const [cells, numbers] of [
     ["12.75 980.0 3.5", "12.75 980 3.5"],

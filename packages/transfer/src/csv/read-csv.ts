@@ -12,6 +12,7 @@ import type { ReadRow } from "../read-row.ts";
 import { parsePlainJson, typedValue, valueOfPlain } from "../json/plain-json.ts";
 import { parseJson } from "../json/read-json.ts";
 import { headerEndMax } from "../limits.ts";
+import { ApostropheGuess, type Apostrophes } from "./apostrophe-guess.ts";
 import { readCellNumber, type DecimalMark } from "./cell-numbers.ts";
 import { ColumnGuess, type GuessedType } from "./column-guess.ts";
 import { consoleDocument, consoleSet } from "./console-cells.ts";
@@ -33,6 +34,8 @@ export interface CsvOptions {
   readonly isUnclearText?: boolean;
   /** Reads each cell literally, as DynamoDB does: a leading apostrophe or {"$dynamodb" has no special meaning. */
   readonly isLiteral?: boolean;
+  /** What becomes of an apostrophe that may be an escape. By default the form of the file decides. */
+  readonly apostrophes?: Apostrophes | undefined;
   /** Names of the columns, if the file does not begin with them. */
   readonly headers?: readonly string[] | undefined;
 }
@@ -42,6 +45,7 @@ export interface CsvPlan {
   /** The columns by index; undefined where the header has no name. */
   readonly columns: readonly (PlannedColumn | undefined)[];
   readonly isLiteral: boolean;
+  readonly apostrophes: Apostrophes;
   /** The estimated number of rows with items. */
   readonly rows: number;
   /** Messages about decisions that may surprise the user. */
@@ -57,9 +61,10 @@ interface PlannedColumn extends Column {
 }
 
 export async function surveyCsv(open: () => AsyncIterable<string>, options: CsvOptions): Promise<CsvPlan> {
-  const { key, indexKeys = [], separator, headers } = options;
+  const { key, indexKeys = [], separator, headers, isLiteral = false, apostrophes } = options;
   const keys = [key.partition.name, ...(key.sort ? [key.sort.name] : [])];
-  const header = findHeader(await openingOf(open()), {
+  const opening = await openingOf(open());
+  const header = findHeader(opening, {
     keys,
     indexKeys: indexKeys.map(({ name }) => name),
     separator,
@@ -72,7 +77,9 @@ export async function surveyCsv(open: () => AsyncIterable<string>, options: CsvO
   const keyIndex = header.columns.find(({ name }) => name === key.partition.name)?.index ?? 0;
   let rows = 0;
   let lastKey = { row: 0, text: "" };
+  const escapes = new ApostropheGuess(header, opening);
   const see = ({ row, cells }: CsvRow): void => {
+    escapes.see({ row, cells });
     if (row < header.row || isBlank(cells, header)) return;
     if (cells.some(isDamaged)) rejectDamageIn(cells, row, header);
     if (row === header.row) return;
@@ -82,12 +89,20 @@ export async function surveyCsv(open: () => AsyncIterable<string>, options: CsvO
     lastKey = { row, text: cells[keyIndex] ?? "" };
     cells.forEach((cell, index) => guessByIndex.get(index)?.see(cell.trim(), row));
   };
-  for await (const batch of csvRows(open(), header.separator)) batch.forEach(see);
+  for await (const batch of csvRows(escapes.watch(open()), header.separator)) batch.forEach(see);
   const { columns, notes } = planColumns(header, guesses, options);
   const byIndex: PlannedColumn[] = [];
   for (const column of columns) byIndex[column.index] = column;
-  const { isLiteral = false } = options;
-  return { header, rows, isLiteral, columns: byIndex, notes: [...notes, ...notesOnLastRow(lastKey)] };
+  const isDecided = isLiteral || options.isUnclearText || apostrophes !== undefined;
+  const undecided = isDecided ? [] : columns.filter(({ type, isOfConsole }) => type === "S" && !isOfConsole);
+  return {
+    header,
+    rows,
+    isLiteral,
+    apostrophes: apostrophes ?? "remove",
+    columns: byIndex,
+    notes: [...notes, ...escapes.notesOn(undecided), ...notesOnLastRow(lastKey)],
+  };
 }
 
 /** A sheet that was copied out of Markdown has a code fence above its header and another below its rows. */
@@ -206,7 +221,7 @@ function readRow(row: CsvRow, plan: CsvPlan): ReadRow {
   }
 }
 
-function itemOf({ cells }: CsvRow, { columns, isLiteral }: CsvPlan): Item {
+function itemOf({ cells }: CsvRow, { columns, isLiteral, apostrophes }: CsvPlan): Item {
   const item = new Map<string, AttributeValue>();
   for (let index = 0; index < cells.length; index++) {
     const written = cells[index]!;
@@ -215,7 +230,8 @@ function itemOf({ cells }: CsvRow, { columns, isLiteral }: CsvPlan): Item {
     if (cell === "") continue;
     if (column === undefined) throw new FileProblem(`column ${index + 1} has ${shown(cell)} and no name in the header`);
     try {
-      const isText = column.type === "S" && (isLiteral || column.isOfConsole === true);
+      const isKept = apostrophes === "keep" && cell.startsWith("'");
+      const isText = column.type === "S" && (isLiteral || isKept || column.isOfConsole === true);
       item.set(column.name, isText ? { type: "S", value: cell } : valueOfCell(cell, column));
     } catch (error) {
       throw new FileProblem(`column ${shown(column.name)}: ${(error as Error).message}`);

@@ -1,9 +1,11 @@
 // Finds out whether a column of numbers with a decimal point has versions, of which a number would lose the last zero:
 // 1.10 follows 1.9, and is not 1.1. A column has none if a cell cannot be a version (4.05, 12.00, -2.5), or if it is
-// written like a price list: with the same number of decimals throughout, and with several first parts.
+// written like a price list: with the same number of decimals throughout, and with several first parts. A column
+// of years and months (22.04, 22.10) may have versions too.
 
 /** Neither part of a version has a sign or a leading zero. The length of its first part bounds the memory. */
 const version = /^(\d{1,4})(?:\.(0|[1-9]\d*))?$/;
+const yearAndMonth = /^(\d\d){1,2}\.(0[1-9]|1[0-2])$/;
 const rememberedCellsMax = 10_000;
 /** Versions with more first parts would not all have second parts of one length. Prices such as 2.49 and 2.50 do. */
 const majorsMax = 3;
@@ -16,6 +18,8 @@ interface PaddedCell<Cell> {
 
 export class VersionGuess<Cell> {
   #isPossible = true;
+  #hasOnlyMonths = true;
+  #october: Cell | undefined;
   /** The numbers of decimals among the cells that have some. */
   readonly #lengths = new Set<number>();
   readonly #decimalsMinByMajor = new Map<string, number>();
@@ -24,6 +28,8 @@ export class VersionGuess<Cell> {
   readonly #texts = new Set<string>();
 
   see(text: string, cell: Cell): void {
+    this.#hasOnlyMonths &&= yearAndMonth.test(text);
+    if (this.#hasOnlyMonths && text.endsWith("0")) this.#october ??= cell;
     if (!this.#isPossible) return;
     const [, major, minor] = version.exec(text) ?? [];
     if (major === undefined) return void (this.#isPossible = false);
@@ -37,6 +43,7 @@ export class VersionGuess<Cell> {
 
   /** Returns a cell that may be a version. It is likely one beside a shorter cell with the same first part. */
   result(): { readonly cell: Cell; readonly isLikely: boolean } | undefined {
+    if (this.#hasOnlyMonths && this.#october !== undefined) return { cell: this.#october, isLikely: false };
     if (!this.#isPossible) return undefined;
     const padded = [...this.#padded.values()];
     const likely = padded.find(({ major, minor }) => minor.length > this.#decimalsMinByMajor.get(major)!);

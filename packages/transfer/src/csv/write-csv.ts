@@ -98,10 +98,13 @@ export class CsvColumns {
   }
 
   #line(cells: readonly string[]): string {
-    const { separator } = this.#style;
-    const isQuoted = (cell: string): boolean => /["\r\n]/.test(cell) || cell.includes(separator);
-    return `${cells.map((cell) => (isQuoted(cell) ? `"${cell.replaceAll('"', '""')}"` : cell)).join(separator)}\r\n`;
+    return csvLine(cells, this.#style.separator);
   }
+}
+
+export function csvLine(cells: readonly string[], separator: string): string {
+  const isQuoted = (cell: string): boolean => /["\r\n]/.test(cell) || cell.includes(separator);
+  return `${cells.map((cell) => (isQuoted(cell) ? `"${cell.replaceAll('"', '""')}"` : cell)).join(separator)}\r\n`;
 }
 
 /** A column's type is the first of these that occurs in it. */

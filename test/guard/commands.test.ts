@@ -5,11 +5,14 @@ import { join } from "node:path";
 import { test, type TestContext } from "node:test";
 import { startRealProgram } from "@azimuth/harness/programs/real-program.ts";
 import { root } from "../../scripts/source-files.ts";
-import { awsHost, folderWith, needs, startMock, testInNamespace } from "./namespace.ts";
+import { awsHost, folderWith, needs, outside, startMock, testInNamespace } from "./namespace.ts";
 
 const azimuth = [process.execPath, join(root, "packages/cli/src/main.ts")];
 const run = [...azimuth, "run", "--in-memory"];
-const loopbacks = networkInterfaces()["lo"]?.map(({ address }) => address) ?? [];
+const loopbacks =
+  networkInterfaces()
+    ["lo"]?.map(({ address }) => address)
+    .filter((each) => each !== outside.address) ?? [];
 const fixedUrls = loopbacks.map((host) => `http://${host.includes(":") ? `[${host}]` : host}:8000`).join(" ");
 const emulatorSuite = `import { DynamoDB } from ${JSON.stringify(import.meta.resolve("@aws-sdk/client-dynamodb"))};
   for (const endpoint of process.argv.slice(2)) {

@@ -1,11 +1,17 @@
 // Tests each layer of the guard with real programs, invented keys and mock servers.
 import assert from "node:assert/strict";
+import { readFileSync, statSync } from "node:fs";
+import { createServer as createHttp2Server } from "node:http2";
+import { createServer } from "node:net";
 import { test, type TestContext } from "node:test";
 import type { GuardSpec } from "@azimuth/harness/guard/guard.ts";
+import { listFromLsof, listFromProc } from "@azimuth/harness/guard/real-connection-table.ts";
 import { openGuard } from "@azimuth/harness/guard/real-guard.ts";
+import { listen } from "@azimuth/harness/guard/real-listeners.ts";
 import type { CommandLine } from "@azimuth/harness/programs/program.ts";
 import { startRealProgram } from "@azimuth/harness/programs/real-program.ts";
-import { awsHost, folderWith, needs, otherHost, startMock, testInNamespace } from "./namespace.ts";
+import { createAgentProxy, shareAwsFiles } from "../../deploy/compose/agent-guard.ts";
+import { awsHost, folderWith, needs, otherHost, outside, startMock, testInNamespace } from "./namespace.ts";
 
 const sdk = JSON.stringify(import.meta.resolve("@aws-sdk/client-dynamodb"));
 const commonFiles = {
@@ -217,6 +223,168 @@ u.urlopen("${mock.aws}")`,
       );
     },
   );
+
+  test(
+    "all layers refuse an outside host while they are asked to, unless it is allowed",
+    needs("curl and python3", "curl -V && python3 -V"),
+    async (context) => {
+      const far = await startMock(context, outside.address);
+      const callAll = (url: string) => `node get.cjs ${url}; python3 get.py ${url}; curl -sS ${url}; curl -sSp ${url}`;
+      const { mock, guard, run } = await guarded(context);
+      const answered = "200\n200\n{}{}";
+      assert.equal(await run(callAll(`http://${outside.host}:${far.port}`)), answered);
+      guard.outside?.refuse(true);
+      for (const host of [outside.host, outside.address]) {
+        assert.match(await run(callAll(`http://${host}:${far.port}`)), /^ECONNREFUSED\n/);
+        assert.deepEqual([far.seen.length, guard.outside?.takeHosts()], [4, [host]]);
+      }
+      assert.equal(await run(callAll(mock.other)), answered);
+      for (const AZIMUTH_ALLOW_HOSTS of [outside.host, "*"]) {
+        const open = await guarded(context, { environment: { AZIMUTH_ALLOW_HOSTS } });
+        open.guard.outside?.refuse(true);
+        assert.equal(await open.run(callAll(`http://${outside.host}:${far.port}`)), answered);
+        assert.equal(await open.run(`node get.cjs ${mock.aws}`), refusedInNode);
+      }
+    },
+  );
+
+  test("a connection from before the refusal ends when it is used again", python, async (context) => {
+    const far = await startMock(context, outside.address);
+    const mark = "/refuses-outside";
+    const programs = [
+      [
+        "node",
+        "-e",
+        `const socket = net.connect(${far.port}, "${outside.host}", () => {
+          fs.writeFileSync(process.env.AZIMUTH_GUARD + "${mark}", "");
+          socket.end("GET / HTTP/1.0\\r\\n\\r\\n").resume();
+        });`,
+      ],
+      [
+        "python3",
+        "-c",
+        `import http.client, os
+client = http.client.HTTPConnection(os.environ["HTTPS_PROXY"][7:])
+client.set_tunnel("${outside.host}", ${far.port})
+client.connect()
+open(os.environ["AZIMUTH_GUARD"] + "${mark}", "w")
+client.request("GET", "/")
+client.getresponse()`,
+      ],
+    ];
+    for (const program of programs) {
+      const { guard, run } = await guarded(context);
+      await run(program);
+      assert.deepEqual([far.seen, guard.outside?.takeHosts()], [[], [outside.host]]);
+    }
+  });
+
+  test("an HTTP/2 session from before the refusal refuses its next request and write", async (context) => {
+    const paths: unknown[] = [];
+    const server = createHttp2Server((request, response) => {
+      paths.push(request.url);
+      request.on("data", (text) => paths.push(`${text}`));
+      if (request.method === "GET") response.end();
+    });
+    const far = await listen(server, outside.address, 0);
+    context.after(far.close);
+    const { guard, run } = await guarded(context);
+    const script = `const session = http2.connect("http://${outside.host}:${far.port}");
+      const open = session.request({ ":path": "/open", ":method": "POST" });
+      session.request({ ":path": "/start" }).resume().on("end", () => {
+        fs.writeFileSync(process.env.AZIMUTH_GUARD + "/refuses-outside", "");
+        session.request({ ":path": "/repeated" }).on("error", ({ code }) => {
+          console.log(code);
+          open.on("error", ({ code }) => (console.log(code), session.close())).write("repeated");
+        });
+      });`;
+    assert.equal(await run(["node", "-e", script]), "ECONNREFUSED\nECONNREFUSED");
+    assert.deepEqual([paths, guard.outside?.takeHosts()], [["/open", "/start"], [outside.host]]);
+  });
+
+  /** Starts a program that keeps a connection to the outside host open, and resolves when the host has accepted it. */
+  async function connected(context: TestContext, program: "bash" | "titled" | "node", spec: Partial<GuardSpec> = {}) {
+    const server = createServer();
+    const far = await listen(server, outside.address, 0);
+    const { guard } = await guarded(context, spec);
+    const command = {
+      bash: ["bash", "-c", `exec 3<>/dev/tcp/${outside.address}/${far.port}; echo; read -u 3`],
+      // A process that sets its title, as Puma does, loses its variables in the process table.
+      titled: ["env", "-i", "bash", "-c", `exec 3<>/dev/tcp/${outside.address}/${far.port}; echo; read -u 3`],
+      node: ["node", "-e", `net.connect(${far.port}, "${outside.host}", () => console.log()).resume()`],
+    }[program];
+    const { environment } = guard;
+    await new Promise((onOutput) => void startRealProgram({ command, folder: "/", environment, onOutput }));
+    context.after(far.close);
+    return { guard, port: far.port };
+  }
+
+  test("the guard reports a connection that it cannot refuse, and no other", async (context) => {
+    const others = [
+      await connected(context, "node"),
+      await connected(context, "bash", { environment: { AZIMUTH_ALLOW_HOSTS: outside.host } }),
+      await connected(context, "bash", { environment: { AZIMUTH_ALLOW_HOSTS: "*" } }),
+      await guarded(context),
+    ];
+    const [notRepeated, native] = [await connected(context, "bash"), await connected(context, "bash")];
+    const reported: unknown[] = [];
+    for (const { guard } of [...others, notRepeated]) void guard.outside?.direct.then((each) => reported.push(each));
+    for (const { guard } of [...others, native]) guard.outside?.refuse(true);
+    const { address, port } = (await native.guard.outside?.direct) ?? {};
+    assert.deepEqual([address, port, reported], [outside.address, native.port, []]);
+  });
+
+  test("lsof and /proc show the same connections and guards", needs("lsof", "lsof -v"), async (context) => {
+    for (const { guard, port } of [await connected(context, "bash"), await connected(context, "titled")]) {
+      for (const list of [listFromProc, listFromLsof]) {
+        const own = (await list(await list([]))).filter((each) => each.port === port);
+        assert.deepEqual(
+          own.map((each) => [each.address, each.guard]),
+          [[outside.address, guard.environment["AZIMUTH_GUARD"]]],
+        );
+      }
+    }
+  });
+
+  test("the container agent's proxy refuses AWS, and outside hosts for a confined container", curl, async (context) => {
+    const [mock, far] = [await startMock(context), await startMock(context, outside.address)];
+    const [api, said] = [{ confined: ["other"], refusedHosts: new Set<string>() }, [] as string[]];
+    const server = createAgentProxy(
+      { api, nameAt: () => "web", hasJoined: () => false, say: (text) => void said.push(text) },
+      {},
+    );
+    const { port, close } = await listen(server, "127.0.0.1", 0);
+    context.after(close);
+    const command = `curl -sSp -x 127.0.0.1:${port} ${mock.aws} ${mock.other} http://${outside.host}:${far.port}`;
+    const call = () => startRealProgram({ command, folder: "/", environment: process.env }).exit;
+    await call();
+    api.confined = ["web"];
+    await call();
+    assert.deepEqual([mock.seen.length, far.seen.length, [...api.refusedHosts]], [2, 1, [outside.host]]);
+    assert.match(said.join("\n"), /^.*belongs to AWS\.\n.*mail\.example\.test.*AZIMUTH_ALLOW_HOSTS\.$/);
+  });
+
+  test("the container agent lends the login of the user's proxy only to the instances", curl, async (context) => {
+    const own = await startMock(context);
+    for (const isInstance of [false, true]) {
+      const api = { confined: [], refusedHosts: new Set<string>() };
+      const deps = { api, nameAt: () => undefined, hasJoined: () => isInstance, say() {} };
+      const server = createAgentProxy(deps, { HTTPS_PROXY: own.url.replace("//", "//me:invented@") });
+      const { port, close } = await listen(server, "127.0.0.1", 0);
+      context.after(close);
+      const command = `curl -sSp -x 127.0.0.1:${port} http://${otherHost}:1`;
+      await startRealProgram({ command, folder: "/", environment: process.env }).exit;
+      assert.deepEqual(own.seen, isInstance ? [`CONNECT ${otherHost}:1 me:invented`] : []);
+    }
+  });
+
+  test("the container agent shares the user's profiles with the cluster's key", (context) => {
+    const folder = folderWith(context, { ...commonFiles, "shared/boto": "" });
+    shareAwsFiles({ home: folder, generated: `${folder}/shared` }, { AWS_ACCESS_KEY_ID: "CLUSTER" });
+    const path = `${folder}/shared/config`;
+    assert.match(readFileSync(path, "utf8"), /\[profile work\]\naws_access_key_id = CLUSTER\n.*\nregion = eu-west-1/);
+    assert.equal(statSync(path).mode & 0o777, 0o644);
+  });
 
   test("the JVM uses the proxy", needs("a JDK", "javac --version"), async (context) => {
     const { mock, guard, run } = await guarded(

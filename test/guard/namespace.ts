@@ -1,5 +1,5 @@
 // Runs a test file again in a network namespace that has only loopback, so that nothing leaves the machine if the guard
-// breaks. Two invented host names lead to the tests' own servers there, and fixed ports are free.
+// breaks. Invented host names lead to the tests' own servers there, and fixed ports are free.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -11,8 +11,10 @@ import { listen } from "@azimuth/harness/guard/real-listeners.ts";
 
 export const awsHost = "mock.invented-1.amazonaws.com";
 export const otherHost = "mock.example.test";
+/** An address for documentation, which the namespace's loopback device has. It is not private. */
+export const outside = { host: "mail.example.test", address: "203.0.113.7" };
 
-const setup = 'ip link set lo up && mount --bind "$0" /etc/hosts && exec "$@"';
+const setup = `ip link set lo up && ip address add ${outside.address} dev lo && mount --bind "$0" /etc/hosts && exec "$@"`;
 const unshare = ["--map-root-user", "--net", "--mount", "sh", "-c", setup];
 
 export function testInNamespace(name: string, file: string, declareTests: () => void): void {
@@ -23,7 +25,9 @@ export function testInNamespace(name: string, file: string, declareTests: () => 
   const skip =
     spawnSync("unshare", [...unshare, "/dev/null", "true"]).status !== 0 && "it needs unshare, ip and user namespaces";
   test(name, { skip }, (context) => {
-    const folder = folderWith(context, { hosts: `127.0.0.1 localhost ${awsHost} ${otherHost}\n` });
+    const folder = folderWith(context, {
+      hosts: `127.0.0.1 localhost ${awsHost} ${otherHost}\n${outside.address} ${outside.host}\n`,
+    });
     const env = { PATH: dirname(process.execPath) + delimiter + process.env["PATH"], HOME: folder, TMPDIR: tmpdir() };
     const words = [...unshare, join(folder, "hosts"), process.execPath, "--test-reporter=spec", file, "inside"];
     const { status, stdout, stderr } = spawnSync("unshare", words, { env, encoding: "utf8" });

@@ -140,6 +140,13 @@ test("a command that removes the environment is refused wherever it stands, and 
     assert.deepEqual(check(command), [], command);
   assert.throws(() => check("npm test"), /`env -i` in the script "unit" of package\.json/);
   for (const command of ["docker compose run tests", "make db"]) assert.match(check(command).join(), /is not guarded/);
+  for (const mount of [
+    "-v ~/.aws:/root/.aws",
+    "--volume=/home/me/.aws/credentials:/c:ro",
+    "--mount type=bind,source=/home/me/.aws,target=/a",
+  ])
+    assert.throws(() => check(`docker run ${mount} tests`), /Remove the mount of your AWS files/, mount);
+  assert.match(check("docker run -v ./.aws:/root/.aws tests").join(), /is not guarded/);
 });
 
 test("--env expands its placeholders, and rejects unknown ones", () => {
@@ -148,6 +155,11 @@ test("--env expands its placeholders, and rejects unknown ones", () => {
     B: '{"at":"127.0.0.1:8123"}',
     C: "",
   });
+  assert.deepEqual(
+    expandVariables(["KEY=***"], target.endpoint, () => "exported"),
+    { KEY: "exported" },
+  );
+  assert.throws(() => expandVariables(["KEY=***"], target.endpoint), /needs the environment variable KEY/);
   assert.throws(() => expandVariables(["A={url}"], target.endpoint), /but not \{url\}/);
   assert.deepEqual(
     expandVariables(["A=x{env.B}"], target.endpoint, (name) => ({ B: "{port}" })[name]),
@@ -174,6 +186,8 @@ test("a table is called missing only if the program failed and never had it", ()
   const explain = (calls: SeenCall[], hasFailed = true) =>
     diagnose({ hasFailed, calls, events: { refusedHosts: [], closedPorts: [] } }).join();
   const notFound = "ResourceNotFoundException";
+  const idle = { hasFailed: true, calls: [], events: { refusedHosts: [], closedPorts: [] } };
+  assert.deepEqual([diagnose(idle).length, diagnose({ ...idle, hasNoTraffic: true })], [1, []]);
   assert.match(explain([call("PutItem", notFound)]), /does not exist: Orders.*--tables/);
   assert.equal(explain([call("PutItem", notFound)], false), "");
   assert.equal(explain([call("GetItem", notFound), call("CreateTable")]), "");

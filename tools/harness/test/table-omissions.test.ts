@@ -350,3 +350,52 @@ test("items are written concurrently, in their order for each key, and each coun
   );
   assert.equal(progress, '{"tables":1,"tablesDue":1,"items":40,"itemsDue":40}');
 });
+
+test("warm throughput and Contributor Insights get a warning, and so do replicas if the cluster has regions", async () => {
+  const Replicas = [{ Region: "us-east-1" }, { Region: "us-west-2" }];
+  const files = {
+    "template.json": stack({
+      A: table("plain", { WarmThroughput: {}, ContributorInsightsSpecification: { Enabled: true } }),
+      B: { ...table("global", { BillingMode: "PAY_PER_REQUEST", Replicas }), Type: "AWS::DynamoDB::GlobalTable" },
+    }),
+  };
+  const unapplied = async (options: TableFileOptions) =>
+    (await read(files, options)).warnings.map((warning) => /(\w+) is not applied/.exec(warning)?.[1]);
+  assert.deepEqual(await unapplied({}), ["WarmThroughput", "ContributorInsightsSpecification"]);
+  assert.equal((await unapplied({ hasRegions: true })).at(-1), "Replicas");
+});
+
+test("encryption and a table's auto scaling get a warning, and a setting that is turned off gets none", async () => {
+  const unapplied = async (Resources: object, options: TableFileOptions = {}) => {
+    const Conditions = { Never: { "Fn::Equals": ["a", "b"] } };
+    const { warnings } = await read({ "template.json": { Conditions, Resources } }, options);
+    return warnings.map((warning) => /: (.+) is not applied; set it through the API$/.exec(warning)?.[1]);
+  };
+  const switched = (Enabled: unknown) => ({
+    A: table("plain", { SSESpecification: { SSEEnabled: Enabled }, ContributorInsightsSpecification: { Enabled } }),
+  });
+  for (const on of [true, { "Fn::ImportValue": "flag" }]) {
+    assert.deepEqual(await unapplied(switched(on)), ["SSESpecification", "ContributorInsightsSpecification"]);
+  }
+  for (const off of [false, "false"]) assert.deepEqual(await unapplied(switched(off)), []);
+  assert.deepEqual(await unapplied({ A: table("plain", { SSESpecification: { Ref: "AWS::NoValue" } }) }), []);
+  const target = (ScalableDimension: string, Condition?: string) => ({
+    Type: "AWS::ApplicationAutoScaling::ScalableTarget",
+    Condition,
+    Properties: { ScalableDimension, ResourceId: "table/plain" },
+  });
+  const scaled = {
+    A: table("plain"),
+    Reads: target("dynamodb:table:ReadCapacityUnits"),
+    Writes: target("dynamodb:table:WriteCapacityUnits", "Never"),
+    Tasks: target("ecs:service:DesiredCount"),
+  };
+  assert.deepEqual(await unapplied(scaled), ["the auto scaling of Reads"]);
+  const global = table("global", {
+    WriteProvisionedThroughputSettings: { WriteCapacityAutoScalingSettings: { MinCapacity: 2 } },
+    Replicas: [{ Region: "us-east-1", ReadProvisionedThroughputSettings: { ReadCapacityUnits: 1 } }],
+  });
+  assert.deepEqual(await unapplied({ B: { ...global, Type: "AWS::DynamoDB::GlobalTable" } }), [
+    "the auto scaling of B",
+  ]);
+});

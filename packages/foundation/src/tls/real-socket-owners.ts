@@ -4,7 +4,7 @@
 // that are waiting, runs in the thread pool, holds one chunk at a time, and stops when it has found them.
 import fs from "node:fs";
 import { isIPv4 } from "node:net";
-import { endianness } from "node:os";
+import { swapWords } from "./real-tcp-table.ts";
 
 export interface SocketEnd {
   readonly address: string;
@@ -69,10 +69,9 @@ function bytesOf(address: string): Buffer {
   return Buffer.from(groups.map((group) => group.padStart(4, "0")).join(""), "hex");
 }
 
-/** Formats an address as the kernel does: as 32-bit words in the machine's byte order. */
+/** Formats an address as the kernel does. */
 function listed(address: Buffer, port: number): string {
-  const words = endianness() === "LE" ? Buffer.from(address).swap32() : address;
-  return `${words.toString("hex")}:${port.toString(16).padStart(4, "0")}`.toUpperCase();
+  return `${swapWords(address).toString("hex")}:${port.toString(16).padStart(4, "0")}`.toUpperCase();
 }
 
 async function scanForWaiting(): Promise<void> {

@@ -1,8 +1,11 @@
 // Decides which hosts the guard refuses: the service domains of all AWS partitions, and the addresses at which EC2, ECS
-// and EKS hand out credentials. The proxy and the Node hook share this file.
+// and EKS hand out credentials. While a program is repeated, it also refuses hosts outside the private networks. The
+// proxy and the Node hook share this file.
 // @ts-check
 "use strict";
-const { domains, metadataAddresses } = require("../aws-hosts.json");
+const { domains, metadataAddresses, privateAddress } = require("../aws-hosts.json");
+
+const privatePattern = new RegExp(privateAddress);
 
 /**
  * @param {string} host
@@ -32,4 +35,29 @@ function refusalMessage(host) {
   return `Azimuth refused a connection to ${host}, which belongs to AWS`;
 }
 
-module.exports = { domains, metadataAddresses, isRefusedHost, isLoopbackHost, plainHost, refusalMessage };
+/**
+ * Returns whether a host lies outside this machine and the private networks, and is not allowed.
+ * @param {string} host
+ * @param {string} address the host's IP address, or "" if only the user's proxy knows it
+ * @param {readonly string[]} allowedHosts
+ */
+function isOutsideHost(host, address, allowedHosts) {
+  const isAllowed = allowedHosts.includes("*") || allowedHosts.includes(plainHost(host));
+  return !isAllowed && !privatePattern.test(plainHost(address));
+}
+
+/** @param {string} host */
+function outsideMessage(host) {
+  return `Azimuth refused a connection to ${host}, because it repeats this program's calls`;
+}
+
+module.exports = {
+  domains,
+  metadataAddresses,
+  isRefusedHost,
+  isLoopbackHost,
+  isOutsideHost,
+  outsideMessage,
+  plainHost,
+  refusalMessage,
+};

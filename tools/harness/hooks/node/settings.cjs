@@ -1,7 +1,7 @@
 // Reads and writes the files through which a guard (../../src/guard/real-guard.ts) and its hooks communicate.
 // @ts-check
 "use strict";
-const { appendFileSync, readFileSync } = require("node:fs");
+const { appendFileSync, existsSync, readFileSync } = require("node:fs");
 const { join } = require("node:path");
 
 /** @typedef {import("../../src/guard/guard.ts").HookSettings} HookSettings */
@@ -30,8 +30,8 @@ function readSettings(folder) {
 
 /**
  * @param {string} folder
- * @param {"refused" | "closed"} kind
- * @param {string | number} value a refused host, or a closed port
+ * @param {"refused" | "outside" | "closed" | "hooked"} kind
+ * @param {string | number} value a refused host, a closed port, or the local port of a socket that the hook checks
  */
 function recordEvent(folder, kind, value) {
   try {
@@ -41,4 +41,17 @@ function recordEvent(folder, kind, value) {
   }
 }
 
-module.exports = { readSettings, recordEvent };
+/**
+ * Returns the file that exists while the guard refuses outside hosts.
+ * @param {string} folder
+ */
+function outsideMark(folder) {
+  return join(folder, "refuses-outside");
+}
+
+/** @param {string} folder */
+function refusesOutside(folder) {
+  return existsSync(outsideMark(folder));
+}
+
+module.exports = { outsideMark, refusesOutside, readSettings, recordEvent };

@@ -5,6 +5,7 @@
 const { errorMonitor } = require("node:events");
 const { isIP, Socket } = require("node:net");
 const { isLoopbackHost, isRefusedHost, plainHost, refusalMessage } = require("./aws-hosts.cjs");
+const { checkOutside } = require("./outside-hosts.cjs");
 const { recordEvent } = require("./settings.cjs");
 
 /** @typedef {import("./settings.cjs").HookSettings} HookSettings */
@@ -24,7 +25,7 @@ function guardSockets(currentSettings) {
       connect.call(this, { ...options, lookup: lookUpLoopback }, callback);
       return refuseAtHandle(settings, this, host);
     }
-    const error = maybeRefuse(settings, host);
+    const error = maybeRefuse(settings, host) ?? checkOutside(settings, this, host);
     if (error !== undefined) {
       // A connecting socket buffers writes. The caller adds its listeners in this tick or the next.
       Reflect.set(this, "connecting", true);

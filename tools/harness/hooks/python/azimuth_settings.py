@@ -6,6 +6,7 @@ import os
 
 # A test may replace `open` with a mock or a fake file system.
 from _io import FileIO
+from os import access
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -34,6 +35,9 @@ class _Settings:
                 stored = {"allowAws": False, "variables": {}, **{name: [] for name in lists}}
             self._values = {**stored, **_read_json(_HOSTS_FILE)}
         return self._values[name]
+
+    def refuses_outside(self) -> bool:
+        return access(os.path.join(self.folder, "refuses-outside"), os.F_OK)
 
     def record(self, kind: str, value: object) -> None:
         try:

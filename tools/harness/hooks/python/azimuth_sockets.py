@@ -1,4 +1,4 @@
-"""Refuses connections to AWS, and records connections to closed loopback ports.
+"""Refuses connections to AWS and, if the guard asks for that, to outside hosts. It also records closed loopback ports.
 
 Mocks such as moto, responses and VCR.py respond before a socket is used, so their requests are not refused.
 """
@@ -26,20 +26,35 @@ class AwsRefusedError(RuntimeError):
 
 def patch_socket(socket: Any) -> None:
     getaddrinfo, connect = socket.getaddrinfo, socket.socket.connect
+    name_by_address: dict[object, str] = {}
 
     def checked_getaddrinfo(host: object, *args: Any, **kwargs: Any) -> Any:
         _check(host)
-        return getaddrinfo(host, *args, **kwargs)
+        found = getaddrinfo(host, *args, **kwargs)
+        if isinstance(host, (str, bytes)) and isinstance(found, list):
+            for *_, (address, *_) in found:
+                if address != host:
+                    name_by_address[address] = os.fsdecode(host)
+        return found
 
-    def checked_connect(self: object, address: Any) -> None:
+    def checked_connect(self: Any, address: Any) -> None:
         host = address[0] if isinstance(address, tuple) and address else None
         _check(host)
+        # A datagram socket may connect only to learn its own address.
+        is_remote = isinstance(host, str) and host not in ("", *_LOOPBACK) and self.type == socket.SOCK_STREAM
+        if is_remote and self.family in (socket.AF_INET, socket.AF_INET6) and settings.refuses_outside():
+            resolved = getaddrinfo(host, None, self.family)[0][4][0]
+            _check_outside(name_by_address.get(host, str(host)), resolved)
         try:
             connect(self, address)
         except ConnectionRefusedError:
             if host in _LOOPBACK:
                 settings.record("closed", address[1])
             raise
+        finally:
+            # The guard could not tell an allowed host by its address, which may change with each lookup.
+            if is_remote and name_by_address.get(str(host), str(host)).lower().strip("[].") in settings["allowedHosts"]:
+                settings.record("hooked", self.getsockname()[1])
 
     socket.getaddrinfo = checked_getaddrinfo
     socket.socket.connect = checked_connect
@@ -59,6 +74,17 @@ def patch_http(client: Any) -> None:
         send(self, data)
 
     client.HTTPConnection.send = checked_send
+
+
+def _check_outside(name: str, address: str) -> None:
+    import re
+
+    host = name.lower().strip("[].")
+    if {"*", host} & set(settings["allowedHosts"]) or re.search(settings["privateAddress"], address):
+        return
+    settings.record("outside", host)
+    message = f"Azimuth refused a connection to {host}, because it repeats this program's calls."
+    raise ConnectionRefusedError(message)
 
 
 def _check(given: object) -> None:

@@ -24,7 +24,8 @@ export function expandVariables(
           throw new GuardError(`${name} needs the environment variable ${key}, which is not set.`);
         return found;
       };
-      return [name, value.replaceAll(placeholderOrVariable, fill)];
+      // A command that was copied from a report has this mask in place of a secret.
+      return [name, (value === "***" ? `{env.${name}}` : value).replaceAll(placeholderOrVariable, fill)];
     }),
   );
 }

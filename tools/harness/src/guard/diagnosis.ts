@@ -13,6 +13,8 @@ export interface Evidence {
   readonly hasStarted?: boolean;
   /** Whether it is a system of several programs, which need not use DynamoDB. Its verdict says if it did not. */
   readonly isSystem?: boolean;
+  /** Whether a service got no request, for a reason that the verdict gives. */
+  readonly hasNoTraffic?: boolean;
   readonly events: GuardEvents;
   /** The requests that the cluster received; undefined if they are not known. */
   readonly calls: readonly SeenCall[] | undefined;
@@ -41,19 +43,15 @@ export function diagnose(evidence: Evidence): string[] {
   const { hasFailed, events, calls, tableFlags = "--tables FILE" } = evidence;
   const { refusedHosts, closedPorts } = events;
   const messages = refusedHosts.length > 0 ? [refusalText(refusedHosts)] : [];
-  const isExplained = evidence.hasFailedStart ? evidence.noRequestText === undefined : evidence.isSystem;
+  const isExplained = evidence.hasFailedStart
+    ? evidence.noRequestText === undefined
+    : evidence.isSystem || evidence.hasNoTraffic;
   if (calls?.length === 0 && isExplained) {
     return closedPorts.length > 0 ? [...messages, closedPortText(closedPorts)] : messages;
   }
   if (calls?.length === 0) return [...messages, evidence.noRequestText ?? noRequestText(evidence)];
   if (!hasFailed) return messages;
-  const correctable = calls?.find(({ problems, error }) => problems !== undefined && error === "ValidationException");
-  if (correctable !== undefined) {
-    messages.push(
-      `${definitionText(correctable)} was rejected as on DynamoDB: ${problemsText(correctable)}. ` +
-        "Some emulators accept that, and so does --lenient-tables.",
-    );
-  }
+  messages.push(...leniencyAdvice(calls ?? []));
   if (closedPorts.length > 0) messages.push(closedPortText(closedPorts));
   if (calls?.some(({ error }) => keyErrors.has(error ?? ""))) {
     messages.push(
@@ -91,6 +89,16 @@ export function diagnose(evidence: Evidence): string[] {
     );
   }
   return messages;
+}
+
+/** Returns a message about the first rejected table definition that --lenient-tables would accept, if there is one. */
+export function leniencyAdvice(calls: readonly SeenCall[]): readonly string[] {
+  const call = calls.find(({ problems, error }) => problems !== undefined && error === "ValidationException");
+  if (call === undefined) return [];
+  return [
+    `${definitionText(call)} was rejected as on DynamoDB: ${problemsText(call)}. Some emulators accept that, ` +
+      "and so does Azimuth with `lenient-tables: true` in azimuth.yaml, or with --lenient-tables.",
+  ];
 }
 
 /** Returns a warning for each distinct problem in the table definitions that --lenient-tables has accepted. */

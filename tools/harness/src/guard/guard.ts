@@ -3,6 +3,7 @@
 // this interface.
 import type { ApplicationTarget } from "../environment/application-environment.ts";
 import type { CommandLine, Environment } from "../programs/program.ts";
+import type { DirectConnection } from "./outside-hosts.ts";
 
 export type OpenGuard = (spec: GuardSpec) => Promise<Guard>;
 
@@ -40,7 +41,18 @@ export interface Guard {
   readonly warnings: readonly string[];
   /** Returns what has happened since the last call. */
   takeEvents(): GuardEvents;
+  /** It is absent if AWS is allowed, which switches off all refusals. */
+  readonly outside?: OutsideGuard | undefined;
   close(): Promise<void>;
+}
+
+/** The refusal of hosts outside the private networks, which is off at first (outside-hosts.ts). */
+export interface OutsideGuard {
+  refuse(isOn: boolean): void;
+  /** Returns the hosts that were refused since the last call. */
+  takeHosts(): readonly string[];
+  /** It resolves if the program has a connection that cannot be refused. Its calls must then not be repeated. */
+  readonly direct: Promise<DirectConnection>;
 }
 
 export interface GuardEvents {

@@ -41,6 +41,11 @@ function javaProperty(environment: Environment, name: string): string | undefine
   return words?.findLast((word) => word.startsWith(`-D${name}=`))?.split("=")[1];
 }
 
+/** Returns the hosts that the user has allowed. */
+export function listedHosts(environment: Environment): readonly string[] {
+  return (environment["AZIMUTH_ALLOW_HOSTS"]?.match(/[^\s,]+/g) ?? []).map(plainHost);
+}
+
 /** Returns the user's proxy for a URL, or undefined for a direct connection. */
 export function proxyFor({ http, https, exclusions }: UserProxies, url: URL): URL | undefined {
   const host = plainHost(url.hostname);
@@ -71,7 +76,7 @@ export function proxyVariables(environment: Environment, endpoint: string, port:
   };
 }
 
-function mayCoverAws(entry: string): boolean {
+export function mayCoverAws(entry: string): boolean {
   const suffix = domainOf(entry).replace(/:\d+$/, "");
   return (
     isRefusedHost(suffix) ||

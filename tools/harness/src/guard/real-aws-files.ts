@@ -29,13 +29,17 @@ export function writeAwsFiles(folder: string, environment: Environment, target: 
   const selected = environment["AWS_PROFILE"] || environment["AWS_DEFAULT_PROFILE"] || "default";
   const files = { ...rewriteAwsFiles(own, target, selected), boto: "" };
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text, { mode: 0o600 });
+  return awsFileVariables((name) => join(folder, name));
+}
+
+export function awsFileVariables(pathOf: (name: string) => string): Environment {
   return {
-    AWS_CONFIG_FILE: join(folder, "config"),
-    AWS_SHARED_CREDENTIALS_FILE: join(folder, "credentials"),
+    AWS_CONFIG_FILE: pathOf("config"),
+    AWS_SHARED_CREDENTIALS_FILE: pathOf("credentials"),
     // The SDK for Java v1 has its own variable, and that for JavaScript v2 reads the two above only on request.
-    AWS_CREDENTIAL_PROFILES_FILE: join(folder, "credentials"),
+    AWS_CREDENTIAL_PROFILES_FILE: pathOf("credentials"),
     AWS_SDK_LOAD_CONFIG: "1",
-    BOTO_CONFIG: join(folder, "boto"),
+    BOTO_CONFIG: pathOf("boto"),
   };
 }
 

@@ -4,7 +4,7 @@ import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { makeTemporaryFolder } from "@azimuth/foundation/disk/real-temporary-folder.ts";
 import { plainHost } from "../../hooks/node/aws-hosts.cjs";
-import { readSettings, recordEvent } from "../../hooks/node/settings.cjs";
+import { readSettings, recordEvent, refusesOutside } from "../../hooks/node/settings.cjs";
 import { applicationVariables, withVariables } from "../environment/application-environment.ts";
 import { expandVariables } from "../environment/variable-templates.ts";
 import type { Environment } from "../programs/program.ts";
@@ -14,9 +14,9 @@ import { runnerVariables } from "../programs/runner-settings.ts";
 import { noRedirectVariables } from "../redirect/local-endpoints.ts";
 import { openRedirect } from "../redirect/real-redirect.ts";
 import { allowsAws, type Guard, type GuardSpec, type HookSettings } from "./guard.ts";
-import { proxyNames, proxyVariables, userProxies } from "./proxy-settings.ts";
+import { listedHosts, proxyNames, proxyVariables, userProxies } from "./proxy-settings.ts";
 import { generatedFiles, otherProviderVariables, writeAwsFiles } from "./real-aws-files.ts";
-import { eventReader } from "./real-events.ts";
+import { eventReader, outsideGuard } from "./real-events.ts";
 import { hookPrefixes, prefixVariables } from "./real-hooks.ts";
 import { forwardPort, type Listener } from "./real-listeners.ts";
 import { startGuardProxy } from "./real-proxy.ts";
@@ -28,8 +28,10 @@ export async function openGuard(given: GuardSpec): Promise<Guard> {
   let spec = { ...given, environment: withVariables(inherited, restored) };
   const folder = makeTemporaryFolder("azimuth-guard-", spec.parentFolder);
   const listeners: Listener[] = [];
+  const outside = allowsAws(spec) ? undefined : outsideGuard(folder, allowedHostsOf(spec));
   const close = async (): Promise<void> => {
     await Promise.all(listeners.map((listener) => listener.close()));
+    outside?.refuse(false);
     rmSync(folder, { recursive: true, force: true });
   };
   try {
@@ -47,7 +49,7 @@ export async function openGuard(given: GuardSpec): Promise<Guard> {
     const changes = { ...restored, ...settings.variables };
     const environment = withVariables(inherited, changes);
     const warnings = [...isolation.warnings, ...(redirect?.warnings ?? [])];
-    return { environment, changes, warnings, takeEvents: eventReader(folder), close };
+    return { environment, changes, warnings, takeEvents: eventReader(folder), outside, close };
   } catch (error) {
     await close();
     throw error;
@@ -84,8 +86,12 @@ async function isolate(spec: GuardSpec, folder: string): Promise<Isolation> {
     const warning = "Your proxy is not an HTTP proxy, so Azimuth refuses AWS hosts only in Node and Python programs.";
     return { variables: files, addedProxies: [], warnings: [warning] };
   }
-  const onRefusal = (host: string): void => recordEvent(folder, "refused", host);
-  const proxy = await startGuardProxy({ own, allowedHosts: allowedHostsOf(spec), onRefusal });
+  const proxy = await startGuardProxy({
+    own,
+    allowedHosts: allowedHostsOf(spec),
+    refusesOutside: () => refusesOutside(folder),
+    onRefusal: (kind, host) => recordEvent(folder, kind, host),
+  });
   const variables = { ...files, ...proxyVariables(environment, target.endpoint, proxy.port) };
   return { variables, proxy, addedProxies: (own.http ?? own.https) ? [] : proxyNames, warnings: [] };
 }
@@ -93,7 +99,7 @@ async function isolate(spec: GuardSpec, folder: string): Promise<Isolation> {
 /** The cluster itself may run behind a load balancer of AWS. */
 function allowedHostsOf({ environment, target }: GuardSpec): readonly string[] {
   const own = [target, ...(target.regions ?? [])].map(({ endpoint }) => new URL(endpoint).hostname);
-  return [...own, ...(environment["AZIMUTH_ALLOW_HOSTS"]?.match(/[^\s,]+/g) ?? [])].map(plainHost);
+  return [...own.map(plainHost), ...listedHosts(environment)];
 }
 
 function hookSettings(spec: GuardSpec, folder: string, isolation: Isolation): HookSettings {

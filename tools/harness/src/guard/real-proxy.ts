@@ -1,47 +1,88 @@
-// The guard's HTTP proxy, for programs without a hook. It refuses AWS hosts before it looks up their names, and passes
-// everything else on: directly, or to the user's own proxy. It does not decrypt TLS.
-import http, { type ClientRequest, type IncomingMessage, type RequestOptions, type ServerResponse } from "node:http";
+// The guard's HTTP proxy, for programs without a hook. It refuses AWS hosts before it looks up their names, and at
+// times outside hosts. It passes everything else on: directly, or to the user's own proxy. It does not decrypt TLS.
+import { lookup } from "node:dns/promises";
+import http, {
+  type ClientRequest,
+  type IncomingMessage,
+  type RequestOptions,
+  type Server,
+  type ServerResponse,
+} from "node:http";
 import https from "node:https";
-import { connect, isIP } from "node:net";
+import { connect, isIP, type Socket } from "node:net";
 import { unescape } from "node:querystring";
 import { pipeline, type Duplex } from "node:stream";
 import { serveOnlyOwner } from "@azimuth/foundation/tls/real-caller.ts";
-import { isRefusedHost, plainHost, refusalMessage } from "../../hooks/node/aws-hosts.cjs";
+import {
+  isOutsideHost,
+  isRefusedHost,
+  outsideMessage,
+  plainHost,
+  refusalMessage,
+} from "../../hooks/node/aws-hosts.cjs";
 import { proxyFor, type UserProxies } from "./proxy-settings.ts";
 import { joinSockets, listen, portOf, type Listener } from "./real-listeners.ts";
 
 export interface ProxySpec {
   readonly own: UserProxies;
   readonly allowedHosts: readonly string[];
-  readonly onRefusal: (host: string) => void;
+  /** Returns whether the client with this address may not reach outside hosts now. */
+  refusesOutside(client: string): boolean;
+  /** The kind "refused" is that of an AWS host. */
+  onRefusal(kind: "refused" | "outside", host: string): void;
 }
 
 export function startGuardProxy(spec: ProxySpec): Promise<Listener> {
-  const server = http.createServer({ requestTimeout: 0, keepAliveTimeout: 0 }, (request, response) => {
-    const url = admit(spec, request.url ?? "");
+  return listen(serveOnlyOwner(createGuardProxy(spec)), "127.0.0.1", 0);
+}
+
+export function createGuardProxy(spec: ProxySpec): Server {
+  const server = http.createServer({ requestTimeout: 0, keepAliveTimeout: 0 }, async (request, response) => {
+    const url = await admit(spec, request.url ?? "", request.socket.remoteAddress ?? "");
     if (typeof url === "string") response.writeHead(403, url).end(`${url}.\n`);
-    else forward(request, response, url, proxyFor(spec.own, url));
+    else if (!request.socket.destroyed) forward(request, response, url, proxyFor(spec.own, url));
   });
-  server.on("connect", (request, client, head) => {
-    const url = admit(spec, `https://${request.url}`);
+  return server.on("connect", async (request, client, head) => {
+    const from = request.socket.remoteAddress ?? "";
     client.unshift(head);
-    if (typeof url === "string") rejectTunnel(client, `403 ${url}`);
-    else tunnel(client, url, proxyFor(spec.own, url));
+    const url = await admit(spec, `https://${request.url}`, from);
+    if (typeof url === "string") return rejectTunnel(client, `403 ${url}`);
+    if (client.destroyed) return;
+    const [host, proxy, wasChecked] = [plainHost(url.hostname), proxyFor(spec.own, url), spec.refusesOutside(from)];
+    // A tunnel that the program has opened at its start ends when it is used again.
+    const isCut = ({ remoteAddress }: Socket): boolean =>
+      !wasChecked && refuseOutside(spec, host, proxy === undefined ? remoteAddress : "", from);
+    tunnel(client, url, proxy, isCut);
   });
-  return listen(serveOnlyOwner(server), "127.0.0.1", 0);
 }
 
 /** Returns the destination, or the reason for its refusal. */
-function admit({ allowedHosts, onRefusal }: ProxySpec, target: string): URL | string {
-  let url: URL;
-  try {
-    url = new URL(target);
-  } catch {
-    return "A request to Azimuth's proxy must name a host";
+async function admit(spec: ProxySpec, target: string, client: string): Promise<URL | string> {
+  const url = URL.parse(target);
+  if (url === null) return "A request to Azimuth's proxy must name a host";
+  const host = plainHost(url.hostname);
+  if (isRefusedHost(host, spec.allowedHosts)) {
+    spec.onRefusal("refused", host);
+    return refusalMessage(url.hostname);
   }
-  if (!isRefusedHost(url.hostname, allowedHosts)) return url;
-  onRefusal(plainHost(url.hostname));
-  return refusalMessage(url.hostname);
+  const isRefused = spec.refusesOutside(client) && refuseOutside(spec, host, await addressOf(spec, url), client);
+  return isRefused ? outsideMessage(host) : url;
+}
+
+/** If the name does not resolve, it returns "" for a host behind the user's proxy, and otherwise undefined. */
+function addressOf({ own }: ProxySpec, url: URL): Promise<string | undefined> {
+  return lookup(plainHost(url.hostname)).then(
+    ({ address }) => address,
+    () => (proxyFor(own, url) === undefined ? undefined : ""),
+  );
+}
+
+/** Returns whether the host is refused, and reports that. */
+function refuseOutside(spec: ProxySpec, host: string, address: string | undefined, client: string): boolean {
+  const isRefused =
+    address !== undefined && isOutsideHost(host, address, spec.allowedHosts) && spec.refusesOutside(client);
+  if (isRefused) spec.onRefusal("outside", host);
+  return isRefused;
 }
 
 /** A failure closes the connection, as it would without a proxy. */
@@ -59,9 +100,10 @@ function forward(request: IncomingMessage, response: ServerResponse, url: URL, p
   request.pipe(onward);
 }
 
-function tunnel(client: Duplex, url: URL, proxy: URL | undefined): void {
+function tunnel(client: Duplex, url: URL, proxy: URL | undefined, isCut: (server: Socket) => boolean): void {
   const fail = ({ code }: NodeJS.ErrnoException): void => rejectTunnel(client, `502 Bad Gateway (${code})`);
-  const establish = (server: Duplex): void => {
+  const establish = (server: Socket): void => {
+    client.on("data", () => isCut(server) && (server.destroy(), client.destroy()));
     client.write("HTTP/1.1 200 Connection Established\r\n\r\n");
     joinSockets(client, server.off("error", fail));
   };

@@ -11,6 +11,8 @@ export interface WrapperProblem {
 
 /** The variables without which an SDK reads the user's own files. */
 const fileVariables = /(^|=|^-u)(AWS_CONFIG_FILE|AWS_SHARED_CREDENTIALS_FILE|AZIMUTH_GUARD)$/;
+/** A volume whose source is ~/.aws or its credentials. A folder of the project has made-up keys. */
+const awsMount = /(^|--volume=|source=|src=)(~|\$\{?HOME\}?|\/[^:,]*)\/\.aws(\/|\/credentials)?[:,]/;
 const inside = "Run azimuth inside that command";
 
 /** Examines one simple command. `isDirect` says that the user gave it, and that it is not a line of a script. */
@@ -47,7 +49,9 @@ export function wrapperProblem(words: readonly string[], isDirect: boolean): Wra
     case "podman":
     case "docker-compose":
     case "kubectl":
-      return problem(find(/^(run|exec|up)$/), inside, false);
+      return find(awsMount)
+        ? problem(find(/^run$/), "Remove the mount of your AWS files")
+        : problem(find(/^(run|exec|up)$/), inside, false);
     case "ssh":
     case "systemd-run":
       return problem("", inside, false);

@@ -3,6 +3,7 @@
 import { spawn, type ChildProcess, type SpawnOptions } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { join } from "node:path";
+import { guardByGroup } from "../guard/real-connection-table.ts";
 import { hooksFolder } from "../guard/real-hooks.ts";
 import { markerVariable } from "./descendants.ts";
 import { commandText, type ProgramExit, type ProgramSpec, type RunningProgram } from "./program.ts";
@@ -25,6 +26,11 @@ export function startRealProgram(spec: ProgramSpec): RunningProgram {
   const tree = child.pid === undefined ? undefined : trackTree(child, child.pid, { marker, sparesDaemons });
   if (child.pid !== undefined && tree === undefined && child.kill()) {
     return notStarted("Windows refused a job object, without which the program could not be stopped");
+  }
+  const { pid } = child;
+  if (pid !== undefined) {
+    guardByGroup.set(pid, spec.environment["AZIMUTH_GUARD"]);
+    child.once("exit", () => guardByGroup.delete(pid));
   }
   /** Windows reports a killed process as one that exited with a code. */
   let killedBy: string | undefined;

@@ -1,16 +1,19 @@
 // Applies table files to a cluster that may already have their tables: it creates the missing ones, and updates those
 // whose definition has changed since it was last applied. Every update is planned before anything changes, and no table
-// or item is ever deleted. An unchanged definition costs no request.
+// or item is ever deleted. An item is replaced only while it is as a file wrote it. An unchanged definition costs no
+// request.
 import { Database, type CallOperation } from "../data/database.ts";
-import { digest, type Json } from "../data/item.ts";
+import { digest, isJson, itemText, type Item, type Json } from "../data/item.ts";
 import {
   creationOf,
   declaredItems,
   declaredSettings,
   indexMembers,
+  itemDigest,
   listOf,
   namesOf,
   settingsOf,
+  type DeclaredItem,
   type Settings,
 } from "./comparable-settings.ts";
 import {
@@ -22,14 +25,17 @@ import {
   type SendRequest,
 } from "./create-tables.ts";
 import { changedNames, planUpdate, type UpdateStep } from "./plan-update.ts";
-import { valueAt, type TableRequest, type TableSetup } from "./table-setup.ts";
+import { valueAt, type TableSetup } from "./table-setup.ts";
 
 /** The definition that was last applied to a table. */
 export interface AppliedTable {
   readonly file: string;
   /** The digest of the whole definition. It is absent while the table is being created or updated. */
   readonly digest?: string;
-  /** The settings and the digests of the initial items. One that is being changed is null, and so equals no other. */
+  /**
+   * The settings and the digests of the initial items. A setting that is being changed is null, and such an item has
+   * the list of the digests that it may have, so neither equals any other.
+   */
   readonly settings: Settings;
 }
 
@@ -50,11 +56,18 @@ export interface ApplyOptions extends CreationOptions {
 interface Update {
   readonly table: TableSetup;
   readonly steps: readonly UpdateStep[];
-  readonly items: readonly TableRequest[];
+  readonly items: readonly ChangedItem[];
   /** The record while the update is in progress; none for a table that has no record yet. */
   readonly during: AppliedTable | undefined;
   /** The indexes that the file lacks, of a table without a record. */
   readonly otherIndexes: readonly string[];
+}
+
+interface ChangedItem extends DeclaredItem {
+  /** The name of its setting. */
+  readonly name: string;
+  /** The digests of the versions that a file may have written, with its own. */
+  readonly versions: readonly unknown[];
 }
 
 /** Returns the names of the tables that it has created. Throws a TemplateError. */
@@ -84,7 +97,9 @@ export async function applyTables(
     applied.delete(name);
   }
   // The next start completes what an interruption leaves, even if the file has changed again.
-  for (const { name, file } of missing) applied.set(name, { file, settings: {} });
+  for (const table of missing) {
+    applied.set(table.name, { file: table.file, settings: versionsOf(changedItems(table, {})) });
+  }
   for (const { table, during } of updates) if (during !== undefined) applied.set(table.name, during);
   record.write(applied);
   try {
@@ -114,6 +129,16 @@ function settingsWithItems(table: TableSetup): Settings {
   return { ...declaredSettings(table), ...Object.fromEntries(items) };
 }
 
+function changedItems(table: TableSetup, earlier: Settings): readonly ChangedItem[] {
+  return [...declaredItems(table)]
+    .filter(([name, item]) => earlier[name] !== item.digest)
+    .map(([name, item]) => ({ ...item, name, versions: [...new Set([earlier[name] ?? [], item.digest].flat())] }));
+}
+
+function versionsOf(items: readonly ChangedItem[]): Settings {
+  return Object.fromEntries(items.map(({ name, versions }) => [name, versions]));
+}
+
 function completed(table: TableSetup): AppliedTable {
   return { file: table.file, digest: digestOf(table), settings: settingsWithItems(table) };
 }
@@ -136,15 +161,16 @@ async function plan(
   const [arn, actual] = [String(description["TableArn"]), await actualSettings(description, send)];
   const earlier = applied?.settings ?? {};
   const declared = declaredSettings(table);
-  const items = [...declaredItems(table)]
-    .filter(([name, item]) => applied !== undefined && earlier[name] !== item.digest)
-    .map(([, { item: Item }]) => ({ operation: "PutItem", input: { TableName: table.name, Item } }) as const);
-  const changing = changedNames(earlier, settingsWithItems(table)).map((name) => [name, null] as const);
+  const items = applied === undefined ? [] : changedItems(table, earlier);
+  const changing = changedNames(earlier, declared)
+    .filter((name) => !name.startsWith("Item/"))
+    .map((name) => [name, null] as const);
+  const settings = { ...earlier, ...Object.fromEntries(changing), ...versionsOf(items) };
   return {
     table,
     steps: planUpdate({ table, arn, earlier, declared, actual }),
     items,
-    during: applied && { file: table.file, settings: { ...earlier, ...Object.fromEntries(changing) } },
+    during: applied && { file: table.file, settings },
     otherIndexes: applied ? [] : namesOf("Index", actual).filter((name) => !(`Index/${name}` in declared)),
   };
 }
@@ -181,21 +207,52 @@ async function actualSettings(table: Json, send: SendRequest): Promise<Settings>
 
 async function perform(update: Update, send: SendRequest, options: ApplyOptions): Promise<void> {
   const { table, steps, items, otherIndexes } = update;
-  const { concurrency = 1, notify, onUpdating } = options;
+  const { notify } = options;
   const done: string[] = [];
+  let kept: readonly Item[];
   try {
     for (const { operation, input, summary } of steps) {
       await send(operation, input);
       done.push(summary);
       await settled(table, send, options);
     }
-    const requests = [...table.requests.slice(0, 1), ...items];
-    await putItems({ ...table, requests }, send, { concurrency, onItem: () => onUpdating?.(table.name) });
-    if (items.length > 0) done.push(`wrote ${items.length} new or changed item${items.length > 1 ? "s" : ""}`);
+    kept = await putChangedItems(update, send, options);
+    const written = items.length - kept.length;
+    if (written > 0) done.push(`wrote ${written} new or changed item${written > 1 ? "s" : ""}`);
   } finally {
     if (done.length > 0) notify?.(`Updated the table ${table.name}: ${done.join("; ")}.`);
+  }
+  if (kept[0] !== undefined) {
+    const which = kept.length === 1 ? `the item ${itemText(kept[0])}` : `${kept.length} items`;
+    const example = kept.length === 1 ? "" : `, such as ${itemText(kept[0])}`;
+    notify?.(`The table ${table.name} keeps its own version of ${which} of ${table.file}${example}.`);
   }
   for (const name of otherIndexes) {
     notify?.(`${table.file} does not define the index ${name} of ${table.name}, which stays until you delete it.`);
   }
+}
+
+/** Returns the keys of the items that it has left alone, because something other than a file has written them. */
+async function putChangedItems(
+  { table, items }: Update,
+  send: SendRequest,
+  { concurrency = 1, onUpdating }: ApplyOptions,
+): Promise<readonly Item[]> {
+  const TableName = table.name;
+  const changeByInput = new Map<object, ChangedItem>(items.map((each) => [{ TableName, Item: each.item }, each]));
+  const kept: Item[] = [];
+  const putUnlessEdited: SendRequest = async (operation, input) => {
+    const { key, versions } = changeByInput.get(input)!;
+    const read = send("GetItem", { TableName, Key: key, ConsistentRead: true }).catch((error: unknown) => {
+      // PutItem explains an invalid key better.
+      if (!String(error).includes("ValidationException")) throw error;
+    });
+    const stored = valueAt(await read, "Item");
+    if (isJson(stored) && !versions.includes(itemDigest(stored as Item))) kept.push(key);
+    else await send(operation, input);
+  };
+  const puts = [...changeByInput.keys()].map((input) => ({ operation: "PutItem", input }) as const);
+  const requests = [...table.requests.slice(0, 1), ...puts];
+  await putItems({ ...table, requests }, putUnlessEdited, { concurrency, onItem: () => onUpdating?.(TableName) });
+  return kept;
 }

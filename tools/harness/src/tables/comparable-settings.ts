@@ -1,6 +1,8 @@
 // Splits a table into the settings that can change independently, in one form for a file's definition and for the
 // table that exists. Equal settings have equal values, whatever the order of their members and whether
 // --lenient-tables has corrected them. An absent setting has its default.
+import { itemToJson, parseItem } from "@azimuth/model/attribute-json.ts";
+import { DynamoDbException } from "@azimuth/model/exceptions.ts";
 import { canonical, digest, isJson, keyOf, type Item, type Json } from "../data/item.ts";
 import { valueAt, type TableSetup } from "./table-setup.ts";
 
@@ -29,13 +31,32 @@ export function creationOf({ requests: [creation] }: TableSetup): Json {
 }
 
 /** Returns the initial items with their digests, by the name of their setting. Of two with one key, the last counts. */
-export function declaredItems(
-  table: TableSetup,
-): ReadonlyMap<string, { readonly item: Item; readonly digest: string }> {
+export function declaredItems(table: TableSetup): ReadonlyMap<string, DeclaredItem> {
   const keyNames = listOf(creationOf(table)["KeySchema"]).map((key) => String(key["AttributeName"]));
   const items = table.requests.map(({ input }) => valueAt(input, "Item")).filter(isJson) as Item[];
-  const digestOf = (item: Item): string => digest(canonical(item), digestLength);
-  return new Map(items.map((item) => [`Item/${digestOf(keyOf(item, keyNames))}`, { item, digest: digestOf(item) }]));
+  return new Map(
+    items.map((item) => {
+      const key = keyOf(item, keyNames);
+      return [`Item/${itemDigest(key)}`, { item, key, digest: itemDigest(item) }];
+    }),
+  );
+}
+
+export interface DeclaredItem {
+  readonly item: Item;
+  readonly key: Item;
+  readonly digest: string;
+}
+
+/** Returns the same digest for an item as a file spells it, and as a read returns it. */
+export function itemDigest(item: Item): string {
+  try {
+    return digest(canonical(itemToJson(parseItem(item)) as Item), digestLength);
+  } catch (error) {
+    // PutItem reports an invalid item.
+    if (error instanceof DynamoDbException) return digest(canonical(item), digestLength);
+    throw error;
+  }
 }
 
 /** `table` has the members of CreateTable, with the attribute of `TimeToLive` and the `RecoveryPeriodInDays`. */

@@ -41,6 +41,8 @@ export interface TableFileOptions extends TemplateOptions {
   readonly onValueIgnored?: ((parameter: string, value: string) => void) | undefined;
   /** Whether to read auto scaling, sizes and regions too. */
   readonly isForCapacityModel?: boolean | undefined;
+  /** Whether the cluster has several regions, in which a table's replicas would be missed. */
+  readonly hasRegions?: boolean | undefined;
 }
 
 const terraformFile = /\.(tf|tofu)(\.json)?$|\.tfstate$/;

@@ -14,7 +14,7 @@ import { omissionsAround } from "./template-omissions.ts";
 
 type Options = TemplateOptions & { readonly warn: Warn };
 
-const targetType = "AWS::ApplicationAutoScaling::ScalableTarget";
+export const targetType = "AWS::ApplicationAutoScaling::ScalableTarget";
 const policyType = "AWS::ApplicationAutoScaling::ScalingPolicy";
 /** The CDK's construct Table adds each further region with this resource. */
 const replicaType = "Custom::DynamoDBReplica";

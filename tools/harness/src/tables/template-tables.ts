@@ -7,28 +7,39 @@ import { defaultRegion, suppliedValue, type TemplateOptions } from "../templates
 import { tableTypes } from "../templates/intrinsic-functions.ts";
 import { unlessInvalid, type Warn } from "../templates/template-error.ts";
 import { defaultRecoveryDays, tableSetup, valueAt, type TableSetup } from "./table-setup.ts";
-import { templateCapacity } from "./template-capacity.ts";
+import { targetType, templateCapacity } from "./template-capacity.ts";
 
 const attributeTypes: Json = { String: "S", Number: "N", Binary: "B" };
 
-/** The properties that are not applied although an application would notice them. They name other resources. */
-const withWarning = ["ResourcePolicy", "KinesisStreamSpecification"];
+/** The properties that are not applied although an application would notice them. */
+const withWarning = ["ResourcePolicy", "KinesisStreamSpecification", "WarmThroughput"];
+/** Further such properties, each with the member that can turn it off. */
+const switchByProperty = new Map([
+  ["SSESpecification", "SSEEnabled"],
+  ["ContributorInsightsSpecification", "Enabled"],
+]);
 
 export interface TemplateTableOptions extends TemplateOptions {
   /** Returns the name of a table that has no TableName. */
   defaultName(resource: Resource): string;
   readonly warn: Warn;
   readonly isForCapacityModel?: boolean | undefined;
+  readonly hasRegions?: boolean | undefined;
 }
 
 export function templateTables(root: SourceNode, options: TemplateTableOptions): readonly TableSetup[] {
+  if (!options.isForCapacityModel) warnAboutScalingTargets(root, options);
   return resourcesOf(root, tableTypes, options).map((resource) => {
     const { type, property, propertyNames } = resource;
     if (propertyNames.includes("ImportSourceSpecification")) {
       options.warn(resource, "ImportSourceSpecification is not applied; load the table's items with azimuth import");
     }
-    const unapplied = options.isForCapacityModel ? [] : propertyNames.filter((name) => withWarning.includes(name));
-    for (const name of unapplied) options.warn(resource, `${name} is not applied; set it through the API`);
+    const isNoticed = (name: string): boolean =>
+      withWarning.includes(name) ||
+      isSwitchedOn(resource, name) ||
+      (name === "Replicas" && options.hasRegions === true);
+    const unapplied = options.isForCapacityModel ? [] : propertyNames.filter(isNoticed);
+    for (const name of unapplied) options.warn(resource, notApplied(name));
     const translated: Json = {
       ...managementSettings(resource, options),
       TableName: nameOf(resource, options),
@@ -36,7 +47,11 @@ export function templateTables(root: SourceNode, options: TemplateTableOptions):
       ...(type === "AWS::DynamoDB::GlobalTable" && globalTableSettings(resource, options)),
     };
     const setup = tableSetup(resource, (...path) => valueAt(translated, ...path) ?? property(...path));
-    if (!options.isForCapacityModel) return setup;
+    if (!options.isForCapacityModel) {
+      // The provisioned writes of a global table always have auto scaling.
+      if (translated["ProvisionedThroughput"] !== undefined) warnAboutScaling(resource, options);
+      return setup;
+    }
     const capacity = templateCapacity(root, resource, options);
     const lacksMaximum =
       type === "AWS::DynamoDB::GlobalTable" &&
@@ -44,6 +59,31 @@ export function templateTables(root: SourceNode, options: TemplateTableOptions):
     const maximum = lacksMaximum ? [{ subject: "the on-demand maximum", sets: "maximum" } as const] : [];
     return { ...setup, capacity: { ...capacity, unapplied: [...capacity.unapplied, ...maximum] } };
   });
+}
+
+function warnAboutScalingTargets(root: SourceNode, options: TemplateTableOptions): void {
+  const targets = unlessInvalid(
+    () => resourcesOf(root, [targetType], options),
+    (error) => options.warn(error, notApplied("auto scaling")),
+  );
+  for (const target of targets ?? []) {
+    const isOfTable = unlessInvalid(() => String(target.property("ScalableDimension")).startsWith("dynamodb:"));
+    if (isOfTable ?? true) warnAboutScaling(target, options);
+  }
+}
+
+function warnAboutScaling(resource: Resource, { warn }: TemplateTableOptions): void {
+  warn(resource, notApplied(`the auto scaling of ${resource.logicalId}`));
+}
+
+/** A value that only AWS knows counts as on. */
+function isSwitchedOn({ property }: Resource, name: string): boolean {
+  const member = switchByProperty.get(name);
+  return member !== undefined && (unlessInvalid(() => String(property(name, member)) === "true") ?? true);
+}
+
+function notApplied(subject: string): string {
+  return `${subject} is not applied; set it through the API`;
 }
 
 function nameOf(resource: Resource, options: TemplateTableOptions): unknown {

@@ -1,0 +1,90 @@
+// Lists the connections of this machine to hosts outside the private networks, each with the guard of its process. It
+// reads /proc on Linux, and asks `lsof` and `ps` on other systems. Nothing blocks, because a drill measures latency in
+// this process, and a connection's owner is looked up only once.
+import { execFile } from "node:child_process";
+import { readdir, readFile, readlink } from "node:fs/promises";
+import { connectionsIn, type TcpConnection } from "@azimuth/foundation/tls/real-tcp-table.ts";
+import { isOutsideHost, plainHost } from "../../hooks/node/aws-hosts.cjs";
+
+export interface OutsideConnection extends Pick<TcpConnection, "address" | "port" | "localPort"> {
+  /** The socket's inode, or the id of its process. */
+  readonly owner: string;
+  /** The folder in the process's AZIMUTH_GUARD. */
+  readonly guard: string | undefined;
+}
+
+/** Takes the result of its last call, and resolves with the established connections. It does not reject. */
+export type ListConnections = (earlier: readonly OutsideConnection[]) => Promise<readonly OutsideConnection[]>;
+
+/** The guard of each running program, by its process group. A process that sets its title hides its variables. */
+export const guardByGroup = new Map<number, string | undefined>();
+
+const toolTimeoutMs = 5_000;
+const toolBytesMax = 64 << 20;
+
+export const listFromProc: ListConnections = async (earlier) => {
+  const open = connectionsIn((await readText("/proc/net/tcp")) + (await readText("/proc/net/tcp6"))).filter(
+    (each) => each.isOpen && isOutside(each.address),
+  );
+  const guardByOwner = guardsOf(earlier);
+  const hasNew = open.some(({ inode }) => !guardByOwner.has(inode));
+  for (const pid of hasNew ? await numberedFilesIn("/proc") : []) {
+    // The state, the parent and the group follow the command's name (proc_pid_stat(5)).
+    const group = /^.*\) \S \d+ (\d+)/s.exec(await readText(`/proc/${pid}/stat`))?.[1];
+    const guard = guardOf(await readText(`/proc/${pid}/environ`), group);
+    for (const descriptor of guard === undefined ? [] : await numberedFilesIn(`/proc/${pid}/fd`)) {
+      const inode = /^socket:\[(\d+)]$/.exec(await readlink(`/proc/${pid}/fd/${descriptor}`).catch(() => ""))?.[1];
+      if (inode !== undefined) guardByOwner.set(inode, guard);
+    }
+  }
+  return open.map(({ address, port, localPort, inode }) => {
+    return { address, port, localPort, owner: inode, guard: guardByOwner.get(inode) };
+  });
+};
+
+export const listFromLsof: ListConnections = async (earlier) => {
+  const guardByOwner = guardsOf(earlier);
+  const found: OutsideConnection[] = [];
+  // The output has the lines `pPID` and `gGROUP` for each process, and `nLOCAL->REMOTE` for each of its connections.
+  for (const lines of (await outputOf("lsof", "-nPw", "-iTCP", "-sTCP:ESTABLISHED", "-Fpgn")).split(/^p/m)) {
+    const [, owner = "", group] = /^(\d+)\ng(\d+)/.exec(lines) ?? [];
+    for (const [, localPort, host = "", port] of lines.matchAll(/^n.*:(\d+)->(.+):(\d+)$/gm)) {
+      const address = plainHost(host).replace(/^::ffff:(?=\d+\.)/, "");
+      if (!isOutside(address)) continue;
+      if (!guardByOwner.has(owner)) guardByOwner.set(owner, guardOf(await outputOf("ps", "eww", "-p", owner), group));
+      found.push({ address, port: Number(port), localPort: Number(localPort), owner, guard: guardByOwner.get(owner) });
+    }
+  }
+  return found;
+};
+
+function isOutside(address: string): boolean {
+  return isOutsideHost(address, address, []);
+}
+
+function guardsOf(connections: readonly OutsideConnection[]): Map<string, string | undefined> {
+  return new Map(connections.map(({ owner, guard }) => [owner, guard]));
+}
+
+/** The kernel ends each variable with a zero byte, and `ps` separates them with spaces. */
+function guardOf(environment: string, group: string | undefined): string | undefined {
+  const folder = /\bAZIMUTH_GUARD=(.+?)(?: \w+=|$)/m.exec(environment.replaceAll("\0", "\n"))?.[1];
+  return folder ?? guardByGroup.get(Number(group));
+}
+
+/** Resolves with "" if the process has ended or belongs to another user. */
+function readText(path: string): Promise<string> {
+  return readFile(path, "utf8").catch(() => "");
+}
+
+async function numberedFilesIn(folder: string): Promise<readonly string[]> {
+  return (await readdir(folder).catch(() => [])).filter((name) => /^\d+$/.test(name));
+}
+
+/** Both programs exit with 1 if they have found nothing. */
+function outputOf(program: string, ...words: string[]): Promise<string> {
+  const env = { PATH: "/bin:/usr/bin:/usr/sbin", LC_ALL: "C" };
+  return new Promise((resolve) => {
+    execFile(program, words, { env, timeout: toolTimeoutMs, maxBuffer: toolBytesMax }, (_, output) => resolve(output));
+  });
+}

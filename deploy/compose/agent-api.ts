@@ -6,10 +6,12 @@ import { failure, type HttpReply } from "@azimuth/operator/http.ts";
 import { listAt, numberAt, stringAt } from "@azimuth/operator/json-fields.ts";
 import { claimMsMax, containerActions, type Holder } from "@azimuth/zonal-service/containers/protocol.ts";
 import type { Containers } from "./containers.ts";
+import type { DirectConnections } from "./direct-connections.ts";
 
 export interface AgentApiDeps {
   readonly clock: Clock;
   readonly containers: Containers;
+  readonly connections: Pick<DirectConnections, "refusal" | "working">;
   /** Closes the DynamoDB connections of an instance. */
   disconnect(name: string): void;
 }
@@ -18,6 +20,10 @@ export class AgentApi {
   readonly #deps: AgentApiDeps;
   #expiry: Timer | undefined;
   holder: Holder | undefined;
+  /** The containers that may not reach outside hosts. */
+  confined: readonly unknown[] = [];
+  /** The outside hosts that were refused since the last reply to the holder. */
+  readonly refusedHosts = new Set<string>();
 
   constructor(deps: AgentApiDeps) {
     this.#deps = deps;
@@ -34,7 +40,10 @@ export class AgentApi {
   }
 
   get #state(): HttpReply {
-    return { status: 200, body: { containers: this.#deps.containers.list(), failure: this.#deps.containers.failure } };
+    const [{ containers, connections }, refusedHosts] = [this.#deps, [...this.refusedHosts]];
+    this.refusedHosts.clear();
+    const { working } = connections;
+    return { status: 200, body: { containers: containers.list(), failure: containers.failure, refusedHosts, working } };
   }
 
   get #refusal(): HttpReply {
@@ -47,6 +56,14 @@ export class AgentApi {
     if (id === null || !isPort(balancerPort) || !isPorts(relayPorts)) {
       return failure(400, 'A claim needs "id", "balancerPort" and "relayPorts".');
     }
+    const { refusal } = this.#deps.connections;
+    if (refusal !== undefined) {
+      // A worker may still have a backlog of repeated requests.
+      const { confined } = this;
+      this.#hand(undefined);
+      this.confined = confined;
+      return failure(403, refusal);
+    }
     const kind = stringAt(body, "kind") === "drill" ? "drill" : "load balancer";
     if (this.holder?.id !== id) {
       const isFree = this.holder === undefined || (kind === "drill" && this.holder.kind !== "drill");
@@ -56,6 +73,7 @@ export class AgentApi {
       this.#hand({ id, kind, host, balancerPort, relayPorts, ...(isPort(gatewayPort) && { gatewayPort }) });
     }
     this.#deps.containers.noteStarted(listAt(body, "startedRuns"));
+    this.confined = listAt(body, "confined");
     this.#expiry?.cancel();
     this.#expiry = this.#deps.clock.after(claimMsMax, () => this.#hand(undefined));
     return this.#state;
@@ -64,6 +82,7 @@ export class AgentApi {
   #act(body: unknown): HttpReply {
     const [name, action] = [stringAt(body, "name"), containerActions.find((each) => each === stringAt(body, "action"))];
     if (name === null || action === undefined) return failure(400, 'An action needs "name" and "action".');
+    this.confined = listAt(body, "confined");
     this.#deps.containers.act(
       name,
       action,
@@ -77,6 +96,8 @@ export class AgentApi {
   #hand(holder: Holder | undefined): void {
     this.#expiry?.cancel();
     this.#deps.containers.failure = undefined;
+    this.confined = [];
+    this.refusedHosts.clear();
     this.#deps.containers.releaseAll();
     // Connections that were opened without a holder pass no relay, and would escape the faults.
     if (this.holder === undefined)

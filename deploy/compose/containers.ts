@@ -7,6 +7,7 @@ import type { Clock, Timer } from "@azimuth/foundation/clock.ts";
 import type { StopSignal } from "@azimuth/harness/programs/program.ts";
 import type { ContainerAction, ContainerState } from "@azimuth/zonal-service/containers/protocol.ts";
 import type { ContainerProcess, ProcessTable } from "./process-table.ts";
+import type { Peer } from "./tcp-peers.ts";
 
 interface Container {
   /** Undefined until it has been seen. */
@@ -54,6 +55,7 @@ export class Containers {
       list: () => this.#attempt(() => table.list()) ?? [...this.#byName.values()].flatMap(({ processes }) => processes),
       signal: (pid, signal) => this.#attempt(() => table.signal(pid, signal)),
       addressesOf: (pid) => this.#attempt(() => table.addressesOf(pid)) ?? [],
+      peersOf: (pid) => this.#attempt(() => table.peersOf(pid)) ?? [],
     };
     this.#actedAt = clock.now();
     for (const name of held) Object.assign(this.#container(name), { isFrozen: true, isNew: true });
@@ -93,6 +95,17 @@ export class Containers {
       if (main !== undefined && addresses.includes(address)) return { name, run: main.id, pid: main.pid };
     }
     return undefined;
+  }
+
+  /** Returns the TCP connections of the run that the last scan has found. */
+  peersOf(name: string): readonly Peer[] {
+    const main = this.#byName.get(name)?.processes.find(({ isTop }) => isTop);
+    return main === undefined ? [] : this.#table.peersOf(main.pid);
+  }
+
+  /** Unlike `runAt`, it also knows a second container with the same name, such as one of `compose run`. */
+  hasAddress(address: string): boolean {
+    return this.#table.list().some(({ isTop, pid }) => isTop && this.#table.addressesOf(pid).includes(address));
   }
 
   act(name: string, action: ContainerAction, stopSignal: StopSignal = "SIGTERM"): void {

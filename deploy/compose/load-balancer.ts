@@ -11,6 +11,7 @@ import { scenariosOf } from "@azimuth/drills/spec/scenarios.ts";
 import { parseFlags, wholeNumber } from "@azimuth/foundation/flags.ts";
 import { createRealClock } from "@azimuth/foundation/real-clock.ts";
 import { createRealRandom } from "@azimuth/foundation/real-random.ts";
+import { OutsideHosts } from "@azimuth/harness/guard/outside-hosts.ts";
 import { joinSockets, listen, socketOptions } from "@azimuth/harness/guard/real-listeners.ts";
 import { Ending } from "@azimuth/harness/sleep.ts";
 import { createFetchJson } from "@azimuth/operator/http-client.ts";
@@ -39,7 +40,17 @@ await runMain("load balancer", async () => {
   const { AZIMUTH_CONSOLE: console = "", AWS_ENDPOINT_URL_DYNAMODB: endpoint = "" } = environment;
   const [clock, random] = [createRealClock(), createRealRandom()];
   const fetchJson = withConsoleLogin(createFetchJson(), console, environment);
-  const own = { clock, random, target: { endpoint }, folder: "/", environment, commandEnvironment: environment };
+  // Without traffic, nothing repeats the service's calls between drills.
+  const outside = composed.traffic && new OutsideHosts();
+  const own = {
+    clock,
+    random,
+    target: { endpoint },
+    outside,
+    folder: "/",
+    environment,
+    commandEnvironment: environment,
+  };
   let destination: { readonly host: string; readonly port: number } | undefined;
   await listen(
     createServer(socketOptions, (client) =>
@@ -87,6 +98,7 @@ await runMain("load balancer", async () => {
     { service: composed.service.compose ?? "", scenarios },
     readSetting(environment["AZIMUTH_COMPOSE_SETTING"]),
   );
+  let lastFailure: string | undefined;
   let giveUpAt = clock.now() + firstStartMsMax;
   void (async () => {
     for (; ; await wait(orderPollMs)) {
@@ -110,7 +122,7 @@ await runMain("load balancer", async () => {
         callConsole: (body) => callConsole("service", body),
         onReady(url) {
           destination = { host: "127.0.0.1", port: Number(new URL(url).port) };
-          giveUpAt = Infinity;
+          [giveUpAt, lastFailure] = [Infinity, undefined];
           markReady();
           restarting?.resolve();
         },
@@ -118,7 +130,8 @@ await runMain("load balancer", async () => {
       composed,
     ).catch(async (error: unknown) => {
       if (!(error instanceof ServiceError) || clock.now() > giveUpAt) throw error;
-      say(error.message);
+      if (error.message !== lastFailure) say(error.message);
+      lastFailure = error.message;
       restarting?.reject(error);
       await wait(retryMs);
     });

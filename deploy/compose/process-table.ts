@@ -4,6 +4,7 @@ import type { ProgramSignal } from "@azimuth/harness/programs/program.ts";
 import { readdirSync, readFileSync } from "node:fs";
 import { networkInterfaces } from "node:os";
 import { BlockList } from "node:net";
+import { readPeers, type Peer } from "./tcp-peers.ts";
 
 export interface ContainerProcess {
   readonly pid: number;
@@ -23,6 +24,8 @@ export interface ProcessTable {
   signal(pid: number, signal: ProgramSignal): void;
   /** Returns the process's addresses in the networks that it shares with this container. */
   addressesOf(pid: number): readonly string[];
+  /** Returns the TCP connections of the process's container. */
+  peersOf(pid: number): readonly Peer[];
 }
 
 type Mark = Pick<ContainerProcess, "name" | "zone">;
@@ -59,6 +62,7 @@ export function createProcessTable(): ProcessTable {
       }
       return parseAddresses(read(String(pid), "net/fib_trie")).filter((address) => shared.check(address));
     },
+    peersOf: (pid) => readPeers((table) => read(String(pid), `net/${table}`)),
   };
 }
 

@@ -44,7 +44,7 @@ export async function runStandingService(
   const { clock, seed, report, ending } = deps;
   const evidence = new ServiceEvidence(clock);
   const placements = placePrograms(service, [region], region);
-  const recorder = new OperationRecorder(new Secrets());
+  const recorder = new OperationRecorder(new Secrets({ earlierCapacity: 0 }));
   const record = (exchange: Exchange): void =>
     evidence.addRequest(recorder.record(exchange, { name: "", arrival: 0, attempt: 1, statuses: usualStatuses }));
   const deployment = await deps.open({
@@ -53,8 +53,9 @@ export async function runStandingService(
     evidence,
     report,
     onRequest: () => record,
-    onLost() {
-      report("A drill has taken over.");
+    onLost(refusal) {
+      // The next claim fails with the refusal, which is reported then.
+      if (refusal === undefined) report("A drill has taken over.");
       ending.end();
     },
   });
@@ -62,7 +63,13 @@ export async function runStandingService(
     traffic === undefined || !isGenerated(traffic)
       ? undefined
       : new Generator(
-          { ...deployment, clock, evidence, secrets: new Secrets(), isSticky: service.balancer.sticky },
+          {
+            ...deployment,
+            clock,
+            evidence,
+            secrets: new Secrets({ earlierCapacity: 0 }),
+            isSticky: service.balancer.sticky,
+          },
           standingTraffic(traffic),
           seed,
         );

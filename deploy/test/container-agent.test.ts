@@ -28,6 +28,7 @@ function createWorld(names: readonly string[], held: readonly string[] = []) {
       list: () =>
         [...running].map(([pid, { name }]) => ({ pid, name, id: `${pid}`, isTop: true, startedAt: pid, zone: "az-2" })),
       addressesOf: (pid) => [`10.0.0.${pid}`],
+      peersOf: () => [],
       signal(pid, signal) {
         const own = running.get(pid) ?? assert.fail(`no process ${pid}`);
         if (signal === "SIGSTOP" || signal === "SIGCONT") return void (own.isFrozen = signal === "SIGSTOP");
@@ -39,11 +40,13 @@ function createWorld(names: readonly string[], held: readonly string[] = []) {
     held,
   );
   const disconnected: string[] = [];
-  const api = new AgentApi({ clock, containers, disconnect: (name) => void disconnected.push(name) });
+  const connections = { refusal: undefined as string | undefined, working: [] };
+  const api = new AgentApi({ clock, containers, connections, disconnect: (name) => void disconnected.push(name) });
   return {
     clock,
     api,
     containers,
+    connections,
     disconnected,
     start,
     exit: (pid: number) => void running.delete(pid),
@@ -319,11 +322,12 @@ test("the agent survives a signal that the system refuses, and the drill learns 
     {
       list: () => [{ pid: 1, name: "cache", id: "1", isTop: true, startedAt: 1, zone: "az-2" }],
       addressesOf: () => [],
+      peersOf: () => [],
       signal: () => assert.fail("kill EPERM"),
     },
     [],
   );
-  const api = new AgentApi({ clock, containers, disconnect() {} });
+  const api = new AgentApi({ clock, containers, connections: { refusal: undefined, working: [] }, disconnect() {} });
   const claim = new ContainerClaim(clock, async (path, body) => api.serve(path, body, "10.0.0.99"));
   await claim.acquire({ id: "a", kind: "drill", balancerPort: 1, relayPorts: {} });
   const before = claim.gap;
@@ -332,6 +336,37 @@ test("the agent survives a signal that the system refuses, and the drill learns 
     [before, claim.gap],
     [undefined, "the agent could not control the service's containers (kill EPERM)"],
   );
+});
+
+test("the holder names the confined containers, and learns once of each refused host", async () => {
+  const world = createWorld(instances);
+  const claim = await world.claim("a", "drill");
+  claim.confined.add("instance-1");
+  world.api.refusedHosts.add("mail.example.test");
+  await world.pass(1_000);
+  assert.deepEqual([world.api.confined, [...claim.refusedHosts]], [["instance-1"], ["mail.example.test"]]);
+  assert.equal(world.api.refusedHosts.size, 0);
+  // A container may download what it needs as soon as it runs.
+  claim.confined.clear();
+  claim.confined.add("instance-2");
+  await claim.launch("instance-1");
+  assert.deepEqual(world.api.confined, ["instance-2"]);
+  await claim.release();
+  assert.deepEqual(world.api.confined, []);
+});
+
+test("a direct connection to an outside host ends the claim and its faults, and no other is granted", async () => {
+  const world = createWorld(["cache"]);
+  const claim = await world.claim("a");
+  claim.confined.add("cache");
+  await claim.act("cache", "pause");
+  world.connections.refusal = "It has connected.";
+  await world.pass(500);
+  assert.deepEqual([claim.isLost, claim.refusal, world.processes()], [true, "It has connected.", ["cache 1"]]);
+  await assert.rejects(world.claim("b", "load balancer"), { message: "It has connected." });
+  assert.deepEqual(world.api.confined, ["cache"]);
+  world.connections.refusal = undefined;
+  await world.claim("b");
 });
 
 test("the agent rejects malformed requests", () => {

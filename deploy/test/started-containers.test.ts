@@ -5,6 +5,7 @@ import { setImmediate as turn } from "node:timers/promises";
 import { readComposeService } from "@azimuth/cli/compose/compose-service.ts";
 import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
+import { OutsideHosts } from "@azimuth/harness/guard/outside-hosts.ts";
 import { Ending } from "@azimuth/harness/sleep.ts";
 import { containerOf, type Claim } from "@azimuth/zonal-service/containers/protocol.ts";
 import { openContainers } from "@azimuth/zonal-service/containers/real-containers.ts";
@@ -12,7 +13,11 @@ import { ServiceEvidence } from "@azimuth/zonal-service/evidence.ts";
 import { placePrograms } from "@azimuth/zonal-service/programs.ts";
 
 /** Returns the reported runs before the workers are ready, when they are, and just after a replacement. */
-async function reportedRuns(kind: Claim["kind"]): Promise<readonly unknown[]> {
+async function reportedRuns(
+  kind: Claim["kind"],
+  field: "startedRuns" | "confined" = "startedRuns",
+  outside?: OutsideHosts,
+): Promise<readonly unknown[]> {
   const { service: front } =
     readComposeService({
       AZIMUTH_COMPOSE_SERVICE: "service: { compose: api, port: 80 }",
@@ -24,7 +29,7 @@ async function reportedRuns(kind: Claim["kind"]): Promise<readonly unknown[]> {
   const runs = ["a", "b", "c"];
   let reported: unknown;
   const call = async (_path: string, body: Partial<Claim>) => {
-    reported = body.startedRuns ?? reported;
+    reported = body[field] ?? reported;
     const containers = placements.map(({ name, zone }, at) => ({
       name: containerOf(service, name),
       zone,
@@ -40,7 +45,7 @@ async function reportedRuns(kind: Claim["kind"]): Promise<readonly unknown[]> {
     return reported;
   };
   const targets = await openContainers(
-    { clock, random: createSeededRandom(1), target: { endpoint: "http://127.0.0.1:1" } },
+    { clock, random: createSeededRandom(1), target: { endpoint: "http://127.0.0.1:1" }, outside },
     { call, kind },
     { service, placements, evidence: new ServiceEvidence(clock), report() {}, onRequest: () => () => {} },
   );
@@ -61,4 +66,10 @@ test("the load balancer reports a run as started only when it is ready", async (
 
 test("a drill also reports a run that replaces a started one, because its faults may keep that from starting", async () => {
   assert.deepEqual(await reportedRuns("drill"), [[], ["a", "b", "c"], ["a", "new", "c"]]);
+});
+
+test("a holder confines the ready containers only if it collects the refused hosts", async () => {
+  const all = ["instance-1", "instance-2", "instance-3"];
+  assert.deepEqual(await reportedRuns("drill", "confined", new OutsideHosts()), [[], all, all]);
+  assert.deepEqual(await reportedRuns("drill", "confined"), [[], [], []]);
 });

@@ -36,11 +36,13 @@ function checkShop(folder: string): Promise<void> {
     let interruption: Promise<string> | undefined;
     // The observation ends when the zone is back, however long that takes on this machine.
     await project.run(
-      "docker compose run --rm --name azimuth-observer azimuth drill observe --for 2min",
+      "docker compose run --rm --name azimuth-observer azimuth drill observe --for 10min",
       0,
       (output) => {
         if (output.includes("Observing")) faults ??= project.run(zone);
-        if (output.includes("Ended: az-2")) interruption ??= project.run("docker kill --signal INT azimuth-observer");
+        // That line appears as soon as one process of the zone is back.
+        if (output.includes("Ended: az-2"))
+          interruption ??= faults?.then(() => project.run(`${up} && docker kill --signal INT azimuth-observer`));
       },
     );
     await Promise.all([faults, interruption]);

@@ -40,6 +40,7 @@ async function checkOpen(id: string): Promise<void> {
   assert.equal((await fetch(`${urlOf(id, 8080)}/api/kill`, kill)).status, 200);
   await db.putItem({ TableName: item.TableName, Item: item.Key });
   assert.match(docker("exec", id, "azimuth", "status"), /az-2 +node-2 +killed/);
+  docker("exec", id, "test", "-w", "drill-reports");
   docker("kill", id);
   docker("start", id);
   await untilHealthy(id);

@@ -77,8 +77,8 @@ async function lostZone(name = "a zone is killed and started"): Promise<void> {
   if (calls.failures.length > 0) return assert.notEqual(verdict.outcome, "passed", text);
   // On an overloaded machine, processes that are slow to reconnect appear as further faults.
   if (verdict.faults.some(({ outside }) => outside?.cause !== "no-response")) return assert.match(text, /overloaded/);
-  // A call that needed its last attempt is a reason to doubt that none has failed.
-  if (!/last attempt/.test(verdict.why ?? "")) assert.equal(verdict.outcome, "passed", text);
+  // A call that needed its last attempt, or the lack of any retry, is a reason to doubt that none has failed.
+  if (!/last attempt|client abandons/.test(verdict.why ?? "")) assert.equal(verdict.outcome, "passed", text);
 }
 
 function lostZoneAgain(): Promise<void> {

@@ -1,6 +1,7 @@
 // The interface by which a drill runs a user's service: instances in the zones behind a load balancer, or a service
 // that is already running. real-deployment.ts implements it; tests supply their own.
 import type { CommandLine, Environment, RunningProgram } from "@azimuth/harness/programs/program.ts";
+import type { OutsideHosts } from "@azimuth/harness/guard/outside-hosts.ts";
 import type { Ending } from "@azimuth/harness/sleep.ts";
 import type { ServiceEvidence } from "./evidence.ts";
 import type { InstanceFault } from "./instances/conditions.ts";
@@ -27,14 +28,17 @@ export interface DeploymentRequest {
    * ended.
    */
   onRequest(headers: Readonly<Record<string, string>>): (exchange: Exchange) => void;
-  /** Whether those exchanges have their whole bodies. */
+  /** Whether those exchanges have their whole bodies. Nothing is repeated then, so outside hosts stay reachable. */
   readonly isRecording?: boolean;
   /** While it returns an interception, that gets the instances' DynamoDB calls, and the evidence does not. */
   readonly currentInterception?: (() => Interception | undefined) | undefined;
   /** Whether instances that are already running start anew. */
   readonly isRestart?: boolean;
-  /** Is told if another process has taken over the instances' containers. */
-  onLost?(): void;
+  /**
+   * Is told if the claim on the instances' containers has ended, or an instance has reached an outside host. With a
+   * `refusal`, no more traffic may be sent.
+   */
+  onLost?(refusal: string | undefined): void;
 }
 
 export interface Deployment {
@@ -58,6 +62,8 @@ export interface Deployment {
   readonly notes?: (() => readonly string[]) | undefined;
   /** Returns a clause if faults may not have reached the instances. */
   readonly findGap?: (() => string | undefined) | undefined;
+  /** The hosts that the instances were refused. */
+  readonly outside?: OutsideHosts | undefined;
   /** Closes all ports, and stops the instances that it has started. */
   close(): Promise<readonly InstanceResult[]>;
 }

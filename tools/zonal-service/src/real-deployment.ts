@@ -43,7 +43,7 @@ export async function openRealDeployment(deps: RealDeploymentDeps, request: Depl
   const { service } = request;
   if (service.url !== undefined) return deploy(deps, await openExternal(deps, request), request);
   if (service.compose === undefined) {
-    return deploy(deps, await openInstances(deps, hostInProcesses(deps, service), request), request);
+    return deploy(deps, await openInstances(deps, hostInProcesses(deps, request), request), request);
   }
   if (deps.containers === undefined) throw new ServiceError("A Compose service is drilled from its own project.");
   return openContainerDeployment(deps, deps.containers, request);
@@ -57,7 +57,11 @@ export async function openContainerDeployment(
   return deploy(deps, await openContainers(deps, access, request), request);
 }
 
-async function deploy(deps: CommandDeps, targets: Targets, request: DeploymentRequest): Promise<Deployment> {
+async function deploy(
+  deps: NetworkDeps & CommandDeps,
+  targets: Targets,
+  request: DeploymentRequest,
+): Promise<Deployment> {
   const { service, evidence, onRequest } = request;
   const { inject, findGap, instances, statuses } = targets;
   const instanceByTag = new Map<string, string | null>();
@@ -94,6 +98,7 @@ async function deploy(deps: CommandDeps, targets: Targets, request: DeploymentRe
     environment: deps.environment,
     inject,
     findGap,
+    outside: deps.outside,
     instances,
     statuses,
     readCpu,

@@ -4,6 +4,7 @@ import { listText } from "@azimuth/foundation/text/words.ts";
 import type { Placement, Program } from "./place-services.ts";
 import { memberCount } from "./plan/plan-cluster.ts";
 import { copiesTables, type OverrideRequest, type PlannedService } from "./plan/planned-service.ts";
+import { replacedVolumesOf } from "./plan/store-volumes.ts";
 import { isFastCgi } from "./project/known-programs.ts";
 import { healthCheckOf, isGrpc, isPort, stopOf } from "./project/service-facts.ts";
 import { containerPortsOf, replicasOf, sharedFieldsOf } from "./project/service-fields.ts";
@@ -20,6 +21,12 @@ export function choicesOf(request: OverrideRequest, { proposalByName }: Placemen
   );
   return [
     ...programs.flatMap((program) => programLines(program, proposalByName.get(program.service.name)?.reason)),
+    ...active.flatMap((service) =>
+      replacedVolumesOf(request, service).map(
+        ({ source }) =>
+          `${service.name} starts with an empty volume in place of ${source}, so no drill changes your data.`,
+      ),
+    ),
     emulator === undefined
       ? "The instances get their endpoint in AWS_ENDPOINT_URL_DYNAMODB (--env, --replace)."
       : `The cluster replaces ${emulator.name}, on port ${emulator.port} (--replace).`,
@@ -108,7 +115,7 @@ export function warningsOf(request: OverrideRequest, { hasTraffic }: { hasTraffi
     [emulator === undefined && suspect !== undefined, `If ${suspect?.name} is the project's DynamoDB, give --replace.`],
     [
       emulator?.mayHaveTables === true && !emulator.servesOthers && tableFlags.length === 0,
-      `The cluster lacks any table that the image, scripts or volumes of ${emulator?.name} provide; see --tables.`,
+      `The cluster starts without the tables of ${emulator?.name}. Unless your project creates them, give --tables.`,
     ],
     [dropped.length > 0, `${emulator?.name} no longer has ${portsText(dropped)}.`],
     ...programs.flatMap((program) => programWarnings(request, program)),

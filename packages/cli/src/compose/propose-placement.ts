@@ -213,7 +213,13 @@ function findRestriction({ services }: Project, { name, fields }: UserService): 
   return sidecar && `${sidecar.name} shares its container`;
 }
 
-function findOtherRole(service: UserService, { active }: Roles): string | undefined {
+/** Whether it is a public server that keeps data, and no job that only uses the tools of such an image. */
+export function isStore(service: UserService, active: readonly UserService[]): boolean {
+  const role = knownImageOf(service)?.role;
+  return role !== undefined && role !== "web server" && findOtherRole(service, { active }) === undefined;
+}
+
+function findOtherRole(service: UserService, { active }: Pick<Roles, "active">): string | undefined {
   const { name, fields } = service;
   const known = knownImageOf(service);
   const isAwaited = active.some((each) => conditionsOf(each.fields).get(name) === "service_completed_successfully");

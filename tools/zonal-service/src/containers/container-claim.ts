@@ -27,6 +27,9 @@ const unknownExit: ProgramExit = { code: null, signal: null, stdout: "", output:
 const actionBySignal = { SIGSTOP: "pause", SIGCONT: "start", SIGKILL: "kill" } as const;
 
 export class ContainerClaim {
+  /** The containers that may not reach outside hosts, and the hosts that the agent has refused. */
+  readonly confined = new Set<string>();
+  readonly refusedHosts = new Set<string>();
   readonly #clock: Clock;
   readonly #call: CallAgent;
   readonly #listeners = new Set<() => void>();
@@ -35,6 +38,9 @@ export class ContainerClaim {
   #lastRequest: Promise<unknown> = Promise.resolve();
   readonly ending = new Ending();
   containers: readonly ContainerState[] = [];
+  working: readonly string[] = [];
+  /** The agent's reason, if it has refused the claim because no call may be repeated. */
+  refusal: string | undefined;
   /** Whether the claim has ended without `release`. */
   isLost = false;
   /** A clause, if the agent may not have applied a fault. */
@@ -55,7 +61,7 @@ export class ContainerClaim {
     if (status === undefined) {
       throw new ServiceError("The containers' agent does not respond: run `docker compose up`.");
     }
-    if (status !== 200) throw new ServiceError("Another drill is using the service's containers.");
+    if (status !== 200) throw new ServiceError(this.refusal ?? "Another drill is using the service's containers.");
     void (async () => {
       while (!this.ending.isOver) {
         await sleep(this.#clock, pollMs, this.ending);
@@ -115,13 +121,15 @@ export class ContainerClaim {
   /** Returns the status of the response. */
   #send(path: string, body: object): Promise<number | undefined> {
     const result = this.#lastRequest.then(async () => {
-      const reply = await this.#call(path, body);
-      if (reply?.status === 409) {
+      const reply = await this.#call(path, { ...body, confined: [...this.confined] });
+      if (reply?.status === 403) this.refusal = (reply.body as { readonly error?: string }).error;
+      if (reply?.status === 403 || reply?.status === 409) {
         this.isLost ||= !this.ending.isOver;
         this.ending.end();
       } else if (reply?.status === 200) {
-        const { containers, failure } = reply.body as ContainersReply;
-        this.containers = containers;
+        const { containers, failure, refusedHosts = [], working = [] } = reply.body as ContainersReply;
+        for (const host of refusedHosts) this.refusedHosts.add(host);
+        [this.containers, this.working] = [containers, working];
         if (failure !== undefined) this.gap ??= `the agent could not control the service's containers (${failure})`;
         for (const listener of this.#listeners) listener();
       }

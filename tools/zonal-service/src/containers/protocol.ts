@@ -1,7 +1,8 @@
 // The messages between the container agent (deploy/compose/agent.ts) and the process that holds its claim: a drill, or
 // else the load balancer that keeps the service running between drills. All are JSON over HTTP.
 //
-//   POST /claim     a Claim, which the holder repeats → 200 with a ContainersReply, or 409 with a Holder
+//   POST /claim     a Claim, which the holder repeats → 200 with a ContainersReply, or 409 with a Holder,
+//                                                       or 403 while an instance reaches an outside host directly
 //   POST /act       { id, name, action, signal? }     → the same
 //   POST /release   { id }
 //   POST /holder                                      → the Holder, or {}
@@ -26,6 +27,8 @@ export interface Claim {
   readonly isRepeated?: boolean;
   /** The runs that the holder no longer waits for. The agent keeps that for later holders. */
   readonly startedRuns?: readonly string[];
+  /** The containers whose connections to outside hosts the agent's proxy refuses. */
+  readonly confined?: readonly string[];
 }
 
 export interface Holder extends Claim {
@@ -54,6 +57,10 @@ export interface ContainersReply {
   readonly containers: readonly ContainerState[];
   /** The error, if the agent could not find or signal a process during this claim. */
   readonly failure?: string | undefined;
+  /** The outside hosts that the agent has refused since its last reply. */
+  readonly refusedHosts?: readonly string[];
+  /** The containers that have a connection within the project, and so have begun their work. */
+  readonly working?: readonly string[];
 }
 
 export type GatewayReport =
@@ -81,6 +88,11 @@ export type GatewayLinks = Readonly<
 
 /** The name in GatewayLinks of a caller that is in no zone. */
 export const outsider = "outside";
+
+/** The port of the agent's proxy, which the instances have in HTTPS_PROXY. */
+export const agentProxyPort = 7501;
+/** The folder in which the agent has the user's AWS files, and the one that it shares with the instances. */
+export const agentAwsFolders = { home: "/own", generated: "/azimuth-aws" };
 
 /** A claim ends if it is not repeated within this time, as when a drill is killed. */
 export const claimMsMax = 5_000;

@@ -11,6 +11,10 @@ import { containerOf, type Claim } from "./protocol.ts";
 import { connectTo } from "./real-messages.ts";
 import { RemoteGateways } from "./real-remote-gateways.ts";
 
+const notRestartedNote =
+  "The instances were not restarted. If an earlier outage has used up their SDKs' retry quotas, a bug that needs a " +
+  "retry was not tested; `drill all` restarts them.";
+
 export interface ContainerAccess {
   readonly call: CallAgent;
   readonly kind: Claim["kind"];
@@ -37,6 +41,7 @@ export async function openContainers(
       relayPorts[container] = relayPort;
       return {
         launch: () => claim.launch(container),
+        refuseOutside: (isOn) => void (isOn ? claim.confined.add(container) : claim.confined.delete(container)),
         connect: () => connectTo(claim.stateOf(container)?.address, port),
         port: () => port,
         addressText: () => (isRunning(name) ? `port ${port}` : "its container, which is not running"),
@@ -46,6 +51,18 @@ export async function openContainers(
   };
   // A backend may itself wait for the load balancer, so only a drill waits for the backends.
   const targets = await openInstances(deps, { ...host, awaitsBackends: kind === "drill" }, request);
+  const unwatch = deps.outside?.watch(() => {
+    const hosts = [...claim.refusedHosts];
+    claim.refusedHosts.clear();
+    return hosts;
+  });
+  // Between drills nothing waits for a worker, which may download what it needs until it begins its work.
+  if (kind === "load balancer" && deps.outside !== undefined) {
+    const workers = request.placements.filter(({ name }) => programOf(service, name).protocol === "none");
+    claim.onChange(() => {
+      for (const { name } of workers) if (claim.working.includes(name)) claim.confined.add(name);
+    });
+  }
   let isDrilling = false;
   // A run that begins during a drill replaces one that had started, and the drill's faults may keep it from starting.
   const listStarted = (): readonly string[] =>
@@ -55,11 +72,12 @@ export async function openContainers(
       .map(({ name }) => containerOf(service, name));
   return {
     ...targets,
+    notes: () => [...(targets.notes?.() ?? []), ...(request.isRestart === true ? [] : [notRestartedNote])],
     findGap: () => (claim.isLost ? "the drill lost control of the service's containers" : (claim.gap ?? gateways.gap)),
     async start(ending, balancerPort) {
       const id = Buffer.from(random.bytes(8)).toString("hex");
       await claim.acquire({ id, kind, balancerPort, relayPorts, gatewayPort: gateways.port }, listStarted);
-      claim.ending.onEnd(() => claim.isLost && request.onLost?.());
+      claim.ending.onEnd(() => claim.isLost && request.onLost?.(claim.refusal));
       if (request.isRestart === true) await killForRestart({ claim, kind, fleet: targets }, request, ending);
       await targets.start(ending, balancerPort);
       isDrilling = kind === "drill" && !ending.isOver;
@@ -67,6 +85,7 @@ export async function openContainers(
     },
     async close() {
       await claim.release();
+      unwatch?.();
       return targets.close();
     },
   };

@@ -38,7 +38,9 @@ export interface InjectedFault {
   end(ending?: Ending): Promise<void>;
 }
 
-export interface InstanceStatus extends Pick<InstanceResult, "name" | "crashes">, ReturnType<Readiness["statusOf"]> {}
+export interface InstanceStatus extends Pick<InstanceResult, "name" | "crashes">, ReturnType<Readiness["statusOf"]> {
+  readonly uptimeMs: number;
+}
 
 interface Failover {
   readonly count: number;
@@ -46,6 +48,8 @@ interface Failover {
   timer: Timer | undefined;
 }
 
+/** These faults act only on links, so they spare a dependency that its clients reach without a gateway. */
+const slowKinds: readonly string[] = ["delay", "loss"];
 const pollMs = 100;
 /** The longest wait for the requests in progress before an instance is stopped. */
 const drainMsMax = 5_000;
@@ -174,6 +178,7 @@ export class Fleet {
     return this.#members.map(({ name, instance }) => ({
       name,
       crashes: instance.crashes,
+      uptimeMs: instance.uptimeMs,
       ...this.#readiness.statusOf(name),
     }));
   }
@@ -212,7 +217,10 @@ export class Fleet {
 
   #inject(fault: InstanceFault): InjectedFault {
     const { clock } = this.#deps;
-    const members = this.#members.filter(({ instance }) => affects(fault, instance.placement));
+    const members = this.#members.filter(
+      ({ program, instance }) =>
+        affects(fault, instance.placement) && !(program.isDirect && slowKinds.includes(fault.kind)),
+    );
     const moving = members.filter(
       ({ program, instance }) => program.failoverMs !== undefined && startsFailover(fault, instance.placement),
     );
@@ -344,7 +352,7 @@ export class Fleet {
       evidence.setState(name, "shifted", isShifted);
       evidence.setState(name, "resetting connections", hasFault(faults, placement, resetKinds));
       evidence.setState(name, "cut off", isCutOff);
-      evidence.setState(name, "slow network", hasFault(faults, placement, ["delay", "loss"]));
+      evidence.setState(name, "slow network", !program.isDirect && hasFault(faults, placement, slowKinds));
       // A frozen process looks the same from outside as one that is cut off.
       instance.set(program.isDirect && isCutOff && condition === "running" ? "paused" : condition);
     }

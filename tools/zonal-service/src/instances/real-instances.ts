@@ -7,6 +7,7 @@ import { connect as connectTls } from "node:tls";
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import { Agent } from "@azimuth/foundation/real-http.ts";
+import type { OutsideHosts } from "@azimuth/harness/guard/outside-hosts.ts";
 import type { GuardSpec } from "@azimuth/harness/guard/guard.ts";
 import { portOf, socketOptions, type Listener } from "@azimuth/harness/guard/real-listeners.ts";
 import type { RunningProgram } from "@azimuth/harness/programs/program.ts";
@@ -31,6 +32,8 @@ export interface NetworkDeps {
   readonly random: Random;
   /** The cluster. */
   readonly target: Pick<GuardSpec["target"], "endpoint" | "regions">;
+  /** It collects the hosts that the instances were refused. Without it, they may reach outside hosts. */
+  readonly outside?: OutsideHosts | undefined;
 }
 
 /** The place where instances run: real-processes.ts, or containers/real-containers.ts. */
@@ -52,6 +55,8 @@ export interface InstanceHost {
 
 export interface HostedInstance extends Closable {
   launch(): Promise<RunningProgram>;
+  /** Switches the refusal of hosts outside the private networks. */
+  refuseOutside?(isOn: boolean): void;
   /** Opens a connection to the current process. */
   connect(): Socket;
   /** Returns the port on which that process listens. */
@@ -90,6 +95,9 @@ export async function openInstances(
   const opened: Closable[] = [];
   const provenPrograms = new Set<ServiceSpec>();
   let otherStatus: number | undefined;
+  // An instance may download what it needs until it is ready. A worker is never checked, so only its first start may.
+  const refuseOutside = (name: string): void =>
+    wiringOf(name).hosted.refuseOutside?.(deps.outside !== undefined && request.isRecording !== true);
   const fleet = new Fleet(
     {
       clock: deps.clock,
@@ -97,7 +105,11 @@ export async function openInstances(
       report,
       startHint: host.startHint,
       isRunning: host.isRunning,
-      launch: ({ name }) => wiringOf(name).hosted.launch(),
+      launch({ name }) {
+        const { hosted } = wiringOf(name);
+        if (programOf(service, name).protocol !== "none") hosted.refuseOutside?.(false);
+        return hosted.launch();
+      },
       async check(name, timeoutMs) {
         const { target, hosted } = wiringOf(name);
         const program = programOf(service, name);
@@ -110,6 +122,7 @@ export async function openInstances(
           ? result.problem
           : await explainCheck(result, hosted.connect, program.ready);
         if (problem === undefined) provenPrograms.add(program);
+        if (problem === undefined) refuseOutside(name);
         if (problem === undefined && status !== 200 && program.ready !== undefined) otherStatus = status;
         const text = problem?.text.replace(/the connection$/, `the connection to ${hosted.addressText()}`) ?? "";
         return problem && { ...problem, text };
@@ -135,7 +148,11 @@ export async function openInstances(
   }
   return {
     route: (preferred, program) => fleet.balancerOf(program).route(preferred),
-    start: (ending) => fleet.start(ending, host.awaitsBackends),
+    async start(ending) {
+      await fleet.start(ending, host.awaitsBackends);
+      // The backends that were not awaited may still be starting.
+      if (host.awaitsBackends !== false) for (const { name } of placements) refuseOutside(name);
+    },
     killWhenReady: (names, started, ending) => fleet.killWhenReady(names, started, ending),
     inject: (fault) => fleet.inject(fault),
     instances: () => fleet.results,

@@ -3,12 +3,14 @@ import { realpathSync } from "node:fs";
 import { connect, createServer, type Socket } from "node:net";
 import type { Random } from "@azimuth/foundation/random.ts";
 import { GuardError, type Guard, type GuardSpec } from "@azimuth/harness/guard/guard.ts";
+import { directText } from "@azimuth/harness/guard/outside-hosts.ts";
 import { listen, socketOptions } from "@azimuth/harness/guard/real-listeners.ts";
 import type { CommandLine } from "@azimuth/harness/programs/program.ts";
 import { startRealProgram } from "@azimuth/harness/programs/real-program.ts";
+import type { DeploymentRequest } from "../deployment.ts";
 import { CallStacks } from "../network/call-stacks.ts";
 import { programOf, withAddresses } from "../programs.ts";
-import { ServiceError, type ServiceSpec } from "../spec.ts";
+import { ServiceError } from "../spec.ts";
 import { localZone } from "./placement.ts";
 import type { InstanceHost, NetworkDeps } from "./real-instances.ts";
 import { withJavaAgent } from "./real-java-stacks.ts";
@@ -24,7 +26,8 @@ export interface ProcessDeps extends NetworkDeps {
 const ports = { first: 11_000, count: 8_000 };
 const portAttemptsMax = 100;
 
-export function hostInProcesses(deps: ProcessDeps, service: ServiceSpec): InstanceHost {
+export function hostInProcesses(deps: ProcessDeps, request: DeploymentRequest): InstanceHost {
+  const { service } = request;
   const portByName = new Map<string, number>();
   // Runtimes report the paths of their files without symbolic links.
   const folder = realpathSync(deps.folder);
@@ -45,7 +48,10 @@ export function hostInProcesses(deps: ProcessDeps, service: ServiceSpec): Instan
       });
       const command = program.run as CommandLine;
       const environment = await withJavaAgent({ command, folder, environment: guard.environment });
+      const unwatch = guard.outside && deps.outside?.watch(guard.outside.takeHosts);
+      void guard.outside?.direct.then((connection) => request.onLost?.(`${directText(name, connection)}.`));
       return {
+        refuseOutside: (isOn) => guard.outside?.refuse(isOn),
         async launch() {
           const port = await freePort(deps.random, [...portByName.values()]);
           portByName.set(name, port);
@@ -55,7 +61,7 @@ export function hostInProcesses(deps: ProcessDeps, service: ServiceSpec): Instan
         connect: () => connectToLoopback(portByName.get(name) ?? 0),
         port: () => portByName.get(name),
         addressText: () => `its PORT, ${portByName.get(name) ?? 0}`,
-        close: guard.close,
+        close: () => (unwatch?.(), guard.close()),
       };
     },
   };

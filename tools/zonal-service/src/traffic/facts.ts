@@ -64,6 +64,19 @@ export function factsOf(json: unknown, options: FactOptions, join = joined): Fac
   return Object.fromEntries(facts);
 }
 
+/** Whether the facts leave out a part of their document, because of its size, its depth or the length of its lists. */
+export function isIncomplete(facts: Facts): boolean {
+  const paths = Object.keys(facts);
+  const isOpened = (path: string): boolean =>
+    path === "" || paths.some((other) => other.startsWith(`${path}.`) || other.startsWith(`${path}[]`));
+  return Object.entries(facts).some(
+    ([path, [type, value]]) =>
+      path === cutPath ||
+      ((type === "object" || type === "list") && !isOpened(path)) ||
+      (type === "list" && value.split(", ").reduce((sum, length) => sum + Number(length), 0) > elementsMax),
+  );
+}
+
 function membersOf(values: readonly unknown[], options: FactOptions): ReadonlyMap<string, unknown[]> {
   const membersByName = new Map<string, unknown[]>();
   for (const object of values.filter(isObject)) {

@@ -70,9 +70,10 @@ export class Player {
     ]);
     for (const name of names.filter((each) => each.startsWith(environmentPrefix))) {
       const value = this.#deps.environment[name.slice(environmentPrefix.length)];
-      if (value === undefined) throw new ServiceError(`The traffic uses {${name}}, but that variable is not set.`);
+      if (value === undefined)
+        throw new ServiceError(`The traffic uses {${name}}, but that variable is not set. Export it first.`);
       for (const { saved } of this.#sessions) saved.set(name, value);
-      this.#deps.secrets.add(value);
+      this.#deps.secrets.addConfigured(value);
     }
     for (const [position, session] of this.#sessions.entries()) {
       session.adopt(logins?.[position] ?? (await this.#sendBefore(session)));

@@ -1,12 +1,14 @@
 // Keeps credentials out of reports. It remembers those that were given, sent or seen, and removes them from text that a
 // program has produced, such as a response, its log or an item. It finds them as they are, in Base64, and with their
 // punctuation escaped as in a URL, in JSON or in HTML. The time for a text does not grow with the number of secrets.
+import { EarlierSecrets, earlierSecretsMax } from "../earlier-secrets.ts";
 
 export const mask = "***";
 /** A shorter value would also match ordinary text. */
 const lengthMin = 6;
 /** A longer value is found by its parts of this length. */
 const partLengthMax = 500;
+/** The traffic's first and last secrets, so many of each, are also found in Base64 and if they are cut short. */
 const secretsMax = 50_000;
 const anchorLength = 4;
 /** The headers that describe a message, and never identify its sender. */
@@ -23,11 +25,13 @@ const entityByCharacter: Readonly<Record<string, string>> = {
 const commonPassword =
   /^(password|secret|testing|example|default|changeme|postgres|dynamodb|localstack|localhost|development|azimuth)$/i;
 /**
- * The value after `PASSWORD=`, `"password":` or `--password`, or between the user and the host of a URL. A match ends
- * before the value, which may have a label of its own, as in `secret: DB_PASSWORD=root`.
+ * The value after `PASSWORD=`, `"password":`, `--password`, `<password>` or SQL's `PASSWORD '` and `IDENTIFIED BY '`,
+ * or between the user and the host of a URL. A match ends before the value, which may have a label of its own, as in
+ * `secret: DB_PASSWORD=root`.
  */
 const labelledWord = new RegExp(
-  String.raw`(?:(?:pass(?:word|wd|phrase)?|pwd|secret|token|(?:api-?|_)key)\\?["']? ?[:=] ?\\?["']?|` +
+  String.raw`(?:(?:pass(?:word|wd|phrase)?|pwd|secret|token|(?:api-?|_)key)\\?["']? ?(?:=>|[:=>]) {0,16}\\?["']?|` +
+    String.raw`(?:password|identified by) \\?["']|` +
     String.raw`--[\w-]{0,64}(?:pass(?:word|wd|phrase)?|secret|token|api-key) ["']?|://[^\s/:@]{0,256}:(?=[^\s@]{1,20}@))` +
     String.raw`(?=([^\s"'\\&;,@<]{1,20}?)[}\]]*(?:[\s"'\\&;,@<]|$))`,
   "gi",
@@ -41,12 +45,13 @@ export const segment = /[^./+=:|\s]+/g;
 /** A segment of this length is also masked where it stands alone. */
 const segmentLengthMin = 12;
 
-/** A presumed secret has only the form of one. Those of the traffic may be so many that some are forgotten. */
+/** A presumed secret has only the form of one. Those of the traffic may move to `EarlierSecrets`. */
 type Source = "given" | "presumed" | "traffic";
 
 interface Secret {
   readonly text: string;
   readonly isOrdinary: boolean;
+  readonly isBase64: boolean;
   /** Whether the users' requests carry it. */
   isSent: boolean;
   source: Source;
@@ -66,11 +71,17 @@ export class Secrets {
   readonly #secretsByStart = new Map<string, Set<Secret>>();
   readonly #latest: Secret[] = [];
   readonly #names = new Set<string>();
-  /** The given secrets that are too short or too common to be masked anywhere but after the name of a secret. */
-  readonly #words = new Set<string>();
+  /** The secrets that are too short or too common to be masked anywhere but after the name of a secret. */
+  readonly #sourceByWord = new Map<string, Source>();
   /** Those of them that resemble no word or number, and are also masked where they stand alone. */
   readonly #patternByToken = new Map<string, RegExp>();
+  readonly #earlier: EarlierSecrets;
   #count = 0;
+
+  /** A run that has no end and writes no report needs no `earlierCapacity`. */
+  constructor({ earlierCapacity = earlierSecretsMax } = {}) {
+    this.#earlier = new EarlierSecrets(earlierCapacity);
+  }
 
   /** `names` are never masked, as the name of a service "postgres" that has this password too. */
   keepNames(names: readonly string[]): void {
@@ -95,10 +106,16 @@ export class Secrets {
     this.#add(value, base64FormsOf, "traffic", true);
   }
 
+  /** Adds a credential that the description of the traffic has, however short it is. */
+  addConfigured(value: string): void {
+    if (value.length >= lengthMin) this.add(value);
+    else if (!this.#sourceByWord.has(value)) this.#sourceByWord.set(value, "traffic");
+  }
+
   /** Adds secrets of variables and commands. */
   addGiven(values: readonly string[]): void {
     for (const value of values) {
-      if (value.length < lengthMin || commonPassword.test(value)) this.#words.add(value);
+      if (value.length < lengthMin || commonPassword.test(value)) this.#sourceByWord.set(value, "given");
       else this.#add(value, base64FormsOf, "given");
       if (isShortToken(value) && !this.#names.has(value)) {
         this.#patternByToken.set(value, new RegExp(`(?<![A-Za-z\\d])${patternOf(value).source}(?![A-Za-z\\d])`, "g"));
@@ -123,20 +140,23 @@ export class Secrets {
     if (value.length < lengthMin || this.#names.has(value)) return;
     // Nothing suggests that the plain words in a presumed secret, such as a connection string, are secrets too.
     const parts = partsOf(value).filter((part) => source !== "presumed" || part === value || !isOrdinary(part));
-    for (const text of parts.flatMap((part) => [part, ...formsOf(part)])) {
-      for (let start = 0; start < text.length; start += partLengthMax) {
-        this.#keep(text.slice(start, start + partLengthMax), source, isSent);
+    for (const part of parts) {
+      for (const text of [part, ...formsOf(part)]) {
+        for (let start = 0; start < text.length; start += partLengthMax) {
+          this.#keep(text.slice(start, start + partLengthMax), source, { isSent, isBase64: text !== part });
+        }
       }
     }
     for (const text of value.match(segment) ?? []) {
-      if (text.length >= segmentLengthMin && !isOrdinary(text)) this.#keep(text.slice(0, partLengthMax), source, false);
+      if (text.length >= segmentLengthMin && !isOrdinary(text)) this.#keep(text.slice(0, partLengthMax), source);
     }
   }
 
   /** Returns the secrets that a later command with the same variables and words knows too, and their Base64. */
   given(): readonly string[] {
     const own = [...this.#secretByText.values()].filter(({ source }) => source !== "traffic");
-    return [...own.map(({ text }) => text), ...this.#words];
+    const words = [...this.#sourceByWord].flatMap(([word, source]) => (source === "traffic" ? [] : word));
+    return [...own.map(({ text }) => text), ...words];
   }
 
   addHeaders(headers: Readonly<Record<string, string>>): void {
@@ -148,14 +168,14 @@ export class Secrets {
     for (const [token, pattern] of this.#patternByToken) {
       rest = rest.replaceAll(pattern, (found) => masking(found, secretOf(token, "given", {})));
     }
-    return this.#words.size === 0 ? rest : this.#withoutWords(rest, masking);
+    return this.#sourceByWord.size === 0 ? rest : this.#withoutWords(rest, masking);
   }
 
   #withoutWords(text: string, masking: Masking): string {
     let [result, end] = ["", 0];
     for (const { 0: label, 1: word = "", index } of text.matchAll(labelledWord)) {
       const start = index + label.length;
-      if (start < end || !this.#words.has(word)) continue;
+      if (start < end || !this.#sourceByWord.has(word)) continue;
       result += text.slice(end, start) + masking(word, secretOf(word, "given", { isOrdinary: true }));
       end = start + word.length;
     }
@@ -174,6 +194,9 @@ export class Secrets {
       for (const secret of this.#secretsByKey.get(key) ?? []) {
         if (secret.runs.every((run) => text.includes(run))) found.add(secret);
       }
+    }
+    for (const { text: earlier, isSent } of this.#earlier.candidatesIn(text)) {
+      if (!this.#names.has(earlier)) found.add(secretOf(earlier, "traffic", { isSent }));
     }
     const whole = [...found]
       .sort((one, other) => other.text.length - one.text.length)
@@ -198,20 +221,24 @@ export class Secrets {
     return text;
   }
 
-  #keep(text: string, source: Source, isSent: boolean): void {
+  #keep(text: string, source: Source, { isSent = false, isBase64 = false } = {}): void {
     const known = this.#secretByText.get(text);
     if (known !== undefined) known.isSent ||= isSent;
     if (known !== undefined && source === "given") known.source = source;
     if (text.length < lengthMin || known !== undefined) return;
     const runs = text.split(/[^A-Za-z\d]+/);
-    const secret = secretOf(text, source, { runs, isSent, key: this.#rarestKeyOf(runs) });
+    const secret = secretOf(text, source, { runs, isSent, isBase64, key: this.#rarestKeyOf(runs) });
     this.#secretByText.set(text, secret);
     this.#secretsByKey.set(secret.key, (this.#secretsByKey.get(secret.key) ?? new Set<Secret>()).add(secret));
     const start = text.slice(0, lengthMin);
     this.#secretsByStart.set(start, (this.#secretsByStart.get(start) ?? new Set<Secret>()).add(secret));
     if (source !== "traffic" || ++this.#count <= secretsMax) return;
     const position = this.#count % secretsMax;
-    if (this.#latest[position]?.source === "traffic") this.#forget(this.#latest[position]);
+    const oldest = this.#latest[position];
+    if (oldest?.source === "traffic") {
+      this.#forget(oldest);
+      if (!oldest.isBase64) this.#earlier.add(oldest.text, oldest.isSent);
+    }
     this.#latest[position] = secret;
   }
 
@@ -242,7 +269,7 @@ function isShortToken(value: string): boolean {
 }
 
 function secretOf(text: string, source: Source, more: Partial<Secret>): Secret {
-  return { text, source, isOrdinary: isOrdinary(text), isSent: false, runs: [], key: 0, ...more };
+  return { text, source, isOrdinary: isOrdinary(text), isBase64: false, isSent: false, runs: [], key: 0, ...more };
 }
 
 function forget<Key>(index: Map<Key, Set<Secret>>, key: Key, secret: Secret): void {

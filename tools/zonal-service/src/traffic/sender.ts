@@ -93,7 +93,7 @@ export class Sender {
     this.#timeoutMs = traffic.timeoutMs;
     this.#recorder = new OperationRecorder(deps.secrets);
     this.secretNames = savedNames;
-    for (const literal of literals) deps.secrets.add(literal);
+    for (const literal of literals) deps.secrets.addConfigured(literal);
   }
 
   nextArrival(): number {

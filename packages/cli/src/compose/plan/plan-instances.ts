@@ -9,6 +9,7 @@ import { hostNamesOf, listOf, mappingOf, networksOf, type ServiceDefinition } fr
 import { asLiteral } from "../project/variables.ts";
 import { sharedNetwork } from "./cluster-services.ts";
 import { rootKeyOf } from "./plan-cluster.ts";
+import { instanceGuardOf } from "./plan-guard.ts";
 import {
   agentName,
   awaitedGateways,
@@ -25,19 +26,14 @@ import {
   type OverrideRequest,
   type PlannedService,
 } from "./planned-service.ts";
+import { storeVolumesOf } from "./store-volumes.ts";
 
-export function planInstances(
-  request: OverrideRequest,
-  { service, kind, place, instances }: Program,
-): readonly PlannedService[] {
-  const [{ name, written }, { emulator }] = [service, request];
-  const isClient =
-    (kind !== "tcp" && kind !== "direct") ||
-    (kind === "tcp" &&
-      knownImageOf(service)?.port === undefined &&
-      !place.regional &&
-      ("build" in written || (emulator !== undefined && calls(service, emulator.service))));
+export function planInstances(request: OverrideRequest, program: Program): readonly PlannedService[] {
+  const { service, kind, instances } = program;
+  const { name, written } = service;
+  const isClient = mayCallDynamoDb(request, program);
   const links = isClient ? linksOf(request, service) : [];
+  const guard = isClient && instanceGuardOf(request, service);
   const networks = [...Object.keys(networksOf(written)), sharedNetwork];
   const labels = Object.entries(mappingOf(written["labels"]));
   const image = written["image"] ?? `\${COMPOSE_PROJECT_NAME}-${name.toLowerCase()}`;
@@ -46,6 +42,7 @@ export function planInstances(
     const merged = {
       ...controlled.merged,
       ...(kind === "tcp" && ownNamesOf(service)),
+      ...storeVolumesOf(request, service),
       depends_on: {
         ...controlled.merged.depends_on,
         ...awaitedGateways(request, service),
@@ -54,7 +51,7 @@ export function planInstances(
         // The first instance starts alone, because many services create their tables at the start.
         ...(kind === "http" && position > 0 && { [name]: healthy() }),
       },
-      ...(isClient && { environment: environmentOf(request, service, zone) }),
+      ...(guard && { ...guard, environment: { ...guard.environment, ...environmentOf(request, service, zone) } }),
     };
     const replaced = { ...controlled.replaced, ...(links.length > 0 && { links }) };
     const comment = `${mark}, in ${zone}.`;
@@ -82,6 +79,15 @@ export function planInstances(
       }),
     };
   });
+}
+
+export function mayCallDynamoDb({ emulator }: OverrideRequest, { service, kind, place }: Program): boolean {
+  if (kind !== "tcp") return kind !== "direct";
+  return (
+    knownImageOf(service)?.port === undefined &&
+    !place.regional &&
+    ("build" in service.written || (emulator !== undefined && calls(service, emulator.service)))
+  );
 }
 
 function environmentOf(request: OverrideRequest, service: UserService, zone: string): ServiceDefinition {

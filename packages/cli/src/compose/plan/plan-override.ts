@@ -11,7 +11,8 @@ import { asLiteral } from "../project/variables.ts";
 import { sharedNetwork } from "./cluster-services.ts";
 import { dynamoDbHosts } from "./dynamodb-hosts.ts";
 import { clientVariablesOf, planCluster } from "./plan-cluster.ts";
-import { planInstances } from "./plan-instances.ts";
+import { agentGuardOf } from "./plan-guard.ts";
+import { mayCallDynamoDb, planInstances } from "./plan-instances.ts";
 import {
   addressOf,
   agentName,
@@ -25,6 +26,7 @@ import {
   type OverrideRequest,
   type PlannedService,
 } from "./planned-service.ts";
+import { storeVolumesOf } from "./store-volumes.ts";
 
 export function planOverride(request: OverrideRequest): readonly PlannedService[] {
   const { programs, command, own } = request;
@@ -43,11 +45,19 @@ export function planOverride(request: OverrideRequest): readonly PlannedService[
     ...clientVariablesOf(request),
   };
   const { profiles: _profiles, ...agent } = own(agentName);
-  const held = programs[0]?.instances.map(({ mark }) => ` --hold ${mark}`).join("");
+  const placed = programs.filter(({ kind }) => kind !== "emulator");
+  const agentFlags = [
+    `--port ${port} --to ${host}:${port}`,
+    ...(programs[0]?.instances ?? []).map(({ mark }) => `--hold ${mark}`),
+    ...placed
+      .flatMap((each) => (mayCallDynamoDb(request, each) ? each.instances : []))
+      .map(({ mark }) => `--watch ${mark}`),
+  ];
   return [
-    ...programs
-      .filter(({ kind }) => kind !== "emulator")
-      .flatMap((program) => [...planEntrance(request, program, environment), ...planInstances(request, program)]),
+    ...placed.flatMap((program) => [
+      ...planEntrance(request, program, environment),
+      ...planInstances(request, program),
+    ]),
     ...planUnplaced(request),
     { name: "azimuth", comment: "The command line.", fields: { ...own("azimuth"), environment } },
     {
@@ -56,7 +66,8 @@ export function planOverride(request: OverrideRequest): readonly PlannedService[
         "It signals the containers that join it, and passes on their DynamoDB calls. Its aliases keep those from AWS.",
       fields: {
         ...agent,
-        command: agent.command?.replace(/--port .*/, `--port ${port} --to ${host}:${port}${held}`),
+        ...agentGuardOf(request),
+        command: agent.command?.replace(/--port .*/, agentFlags.join(" ")),
         networks: { [sharedNetwork]: { aliases: dynamoDbHosts(request.active) } },
       },
     },
@@ -155,7 +166,10 @@ function planUnplaced(request: OverrideRequest): readonly PlannedService[] {
       ...awaitedGateways(request, service),
       ...(waits && { [tablesJobName]: { condition: "service_completed_successfully" } }),
     };
-    const merged: ServiceDefinition = Object.keys(order).length > 0 ? { depends_on: order } : {};
+    const merged: ServiceDefinition = {
+      ...(Object.keys(order).length > 0 && { depends_on: order }),
+      ...storeVolumesOf(request, service),
+    };
     return Object.keys({ ...merged, ...replaced }).length > 0 ? changeOf(service, { merged, replaced }) : [];
   });
 }

@@ -5,6 +5,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { gunzipSync } from "node:zlib";
+import type { CommandContext } from "@azimuth/cli/context.ts";
+import { usesRunningCluster } from "@azimuth/cli/drills/choose-cluster.ts";
+import { startCluster } from "@azimuth/cli/start-cluster.ts";
+import type { Drill } from "@azimuth/drills/spec/drill.ts";
 import { root } from "../../scripts/source-files.ts";
 import { runAll, runCommand } from "./drill-command.ts";
 
@@ -27,7 +31,7 @@ test("a problem is listed at its line, rechecked by its number, and accepted", a
   assert.match(output, /^az-2 is slow and lossy.* passed$/m);
   assert.match(
     output,
-    /^1 problem\n\n1 .* examples\/shop\/server\.mjs:\d+, GetItem on Shop$[^]*Check .* --reports \S+ --accepted \S+ --recheck 1$/m,
+    /^1 problem\n\n1 .* examples\/shop\/server\.mjs:\d+, GetItem on Shop$[^]*Check .* --reports \S+ --accepted \S+ --recheck \w{10}$/m,
   );
   const {
     scenarios,
@@ -93,4 +97,22 @@ test("an unknown scenario, and a run without a service, are refused", async () =
   const [unknown, empty] = [await runAll(root, [...shop, "--only", "flood"]), await runAll(root, [])];
   assert.deepEqual([unknown.code, empty.code], [2, 2]);
   assert.match(unknown.output + empty.output, /no scenario flood; there are calls, silence,[^]*needs a service/);
+});
+
+test("the user's code gets the running cluster only if the command names it", async (context) => {
+  const cluster = await startCluster({ inMemory: true });
+  context.after(() => cluster.stop());
+  const own = { invocation: { defaultData: cluster.directory }, environment: {} } as CommandContext;
+  const load = { load: { name: "kv" } };
+  const uses = (drill: object, data?: string) =>
+    usesRunningCluster(own, drill as Drill, { where: { console: undefined, data } });
+  for (const drill of [
+    { service: { run: "serve" } },
+    { run: "work" },
+    { ...load, setup: "fill" },
+    { load: { script: {} } },
+  ]) {
+    assert.deepEqual([await uses(drill), await uses(drill, cluster.directory)], [false, true], JSON.stringify(drill));
+  }
+  assert.deepEqual([await uses(load), await uses({ service: { url: "http://127.0.0.1:1" } })], [true, true]);
 });

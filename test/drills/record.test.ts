@@ -87,10 +87,8 @@ test("in a container the recording is kept in a hidden folder that Git ignores, 
 test("one use of a service becomes a rehearsed drill file without its credentials", async (context) => {
   const { code, output } = await record(context, "--setup", shop("setup"));
   assert.equal(code, 0, output);
-  assert.match(
-    output,
-    /3 of 3 routes replay\.\nWrote recorded\.yaml\.\n\nNext: .*drill all --service-from recorded\.yaml --in-memory --only calls/,
-  );
+  assert.match(output, /3 of 3 routes replay\.\nWrote recorded\.yaml\.\nRead this file before .*\n\nNext: /);
+  assert.match(output, /^Next: .*drill all --service-from recorded\.yaml --in-memory --only calls/m);
   assert.doesNotMatch(output + readFileSync(join(folder, "recorded.yaml"), "utf8"), /secret-|ann@/);
   const { setup, service } = findServiceDrill(folder, { serviceFrom: "recorded.yaml" });
   assert.deepEqual([setup, service?.run], [shop("setup"), shop("accounts")]);

@@ -64,19 +64,22 @@ const kinds = {
   fails: () => describe("suite", () => void test("sum", () => assert.fail("wrong sum"))),
   hangs: () => void test("wait", () => new Promise(() => {})),
   exits: () => (process.exitCode = 3),
+  reportsAtExit: () => process.on("exit", (code) => process.exit(code + 1)),
+  assertsAtExit: () => process.once("exit", () => assert.fail("never called")),
+  cleansUp: () => process.on("exit", () => JSON.parse("")).on("exit", (code) => process.exit(code)),
 };
 export const setup = ({ params }) => void kinds[params.kind]();`;
   const { code, output, results } = await runScript(
     { "load.mjs": script },
     {
       cluster: { zones: 1, replicas: 1 },
-      vary: { "load.params.kind": ["passes", "fails", "hangs", "exits"] },
+      vary: { "load.params.kind": ["passes", "fails", "hangs", "exits", "reportsAtExit", "assertsAtExit", "cleansUp"] },
     },
     ["--jobs", "1"],
   );
   assert.deepEqual(
     [code, results.runs.map(({ outcome }) => outcome)],
-    [1, ["passed", "failed", "none", "failed"]],
+    [1, ["passed", "failed", "none", "failed", "failed", "failed", "passed"]],
     output,
   );
   assert.match(output, /The script's test "sum" failed: AssertionError.*wrong sum \(load\.mjs, line 13\)/);

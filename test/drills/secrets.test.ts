@@ -137,7 +137,7 @@ test("no secret reaches the reports, the histories or the accepted file of `dril
   const words = ["drill", "all", ...temporary, "--env", "API_TOKEN=marked-flag1", "--service-from", "drill.yaml"];
   const { code, output } = await run([...words, "--only", "calls,errors"]);
   assert.equal(code, 1, output);
-  assert.match(output, /API_TOKEN=\*\*\*.* --recheck 1/);
+  assert.match(output, /API_TOKEN=\*\*\*.* --recheck \w{10}/);
   assert.match(read("drill-reports/all/errors.json"), /\*\*\* \*\*\*/);
   await run(["drill", "all", "--accept", "1"]);
   assertClean(["drill-reports/all.sarif", "drill-reports/all/calls.history.gz", "azimuth-accepted.json"]);

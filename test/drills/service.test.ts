@@ -145,7 +145,7 @@ test("a service that ignores PORT, or streams without end, gets a message that s
 test("the search for a limit varies a number of the file, and writes a report for each run", async () => {
   writeFileSync(
     join(folder, "gray.yaml"),
-    `name: gray\n${shop}${orders.replace(", verify: 'GET /orders/{id}'", "")}steady: 1s\nrecovery: 1s
+    `name: gray\n${shop}${orders.replace(", verify: 'GET /orders/{id}'", "")}steady: 1s\nrecovery: 4s
 steps: [{ fault: endpoint, target: az-1, effect: unavailable, for: 1s }]\nassertions: [user outage: 1500ms]`,
   );
   const words = [

@@ -18,6 +18,7 @@ import {
   keepEarlierReports,
   keepOtherReports,
   takeReports,
+  writeFailureFile,
   writeFiles,
   writeReports,
 } from "@azimuth/cli/drills/report-files.ts";
@@ -74,6 +75,15 @@ test("an earlier report is moved aside with its runs, and the user's files stay"
   assert.deepEqual(contents("*.{xml,csv}"), ["second", "other"]);
   assert.deepEqual(contents("a.earlier/*/{a.*,a/1-a/run-1.html}"), ["rows", "first", "run"]);
   assert.deepEqual(fs.readdirSync(at("a")), ["empty", "notes.html"]);
+});
+
+test("a failure file moves another one aside, and outlasts the move of the reports", (own) => {
+  const { context, at, contents } = openFolder(own);
+  for (const text of ["first bug", "second bug", "second bug"]) {
+    writeFailureFile(context, at("a"), at("a.failure.yaml"), text);
+    keepOtherReports(context, at("a"), "simulated");
+  }
+  assert.deepEqual([contents("*.yaml"), contents("a.earlier/*/a.failure.yaml")], [["second bug"], ["first bug"]]);
 });
 
 test("real and simulated runs of one name keep the runs to which their reports link", (own) => {
@@ -216,4 +226,20 @@ test("a run waits until the cluster is as it was before the first, and not for e
     awaitRecovery(() => false),
     /has not recovered from the previous run within .*: node-2 is killed, /,
   );
+});
+
+test("a simulation moves the earlier simulation of its name aside, also one that a real run has renamed", (own) => {
+  const { context, at, contents } = openFolder(own);
+  const simulate = (text: string): void => {
+    keepOtherReports(context, at("a"), "simulated");
+    writeFiles(context, at("a"), { html: text, csv: `${text} rows`, "series.csv": "" });
+  };
+  simulate("first");
+  simulate("second");
+  assert.deepEqual(contents("a.earlier/*/a.{csv,html}"), ["first rows", "first"]);
+  keepEarlierReports(context, at("a"));
+  writeFiles(context, at("a"), { html: "real" });
+  simulate("third");
+  assert.deepEqual(contents("*.earlier/*/*.html").toSorted(), ["first", "second"]);
+  assert.deepEqual(contents("*.html"), ["third", "real"]);
 });

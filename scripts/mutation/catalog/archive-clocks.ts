@@ -24,7 +24,7 @@ export const mutationsOfArchiveClocks: readonly Mutation[] = [
   {
     name: "archive clock: writes do not wait after all clocks have jumped",
     file: "packages/partition/src/writes/write-path.ts",
-    from: "this.#deps.agreedClock?.isUndecided() === true",
+    from: "mustWaitForTime(this.#deps, this.#state)",
     to: "false",
     judgedBy,
     outOfSight,

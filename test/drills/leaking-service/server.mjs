@@ -16,5 +16,5 @@ async function store(id) {
 }
 
 createServer(async ({ url }, response) =>
-  response.end(JSON.stringify(url === "/health" ? {} : await store(url).catch(() => ({ settings })))),
+  response.end(JSON.stringify(url === "/health" ? {} : await store(url).catch(() => ({ token: settings })))),
 ).listen(PORT);

@@ -15,7 +15,7 @@ export function allOf(scenarios: readonly ScenarioResult[]): AllResult {
     command: "azimuth drill all",
     service: "shop",
     scenarios,
-    problems: listProblems(scenarios, (number) => `azimuth drill all --recheck ${number}`),
+    problems: listProblems(scenarios, (key) => `azimuth drill all --recheck ${key}`),
   };
 }
 

@@ -9,7 +9,7 @@ import { summarizeRun, type RunSummary } from "../src/judge/compare/run-summary.
 import type { VariantRuns } from "../src/judge/compare/variant-runs.ts";
 import { overloadNoteStart } from "../src/measure/overload.ts";
 import { comparisonJunit } from "../src/report/compare/comparison-junit.ts";
-import { headlineText } from "../src/report/compare/comparison-wording.ts";
+import { baselineLines, headlineText } from "../src/report/compare/comparison-wording.ts";
 import { lostUpdate, verdictOf } from "./sample-verdict.ts";
 
 const sample: RunSummary = { ...summarizeRun(verdictOf(lostUpdate)), outcome: "passed", failures: [], lowerBounds: [] };
@@ -168,6 +168,13 @@ test("a check names the measures that changed, and a cost or a narrow gap is no 
   assert.match(check(overloaded, fast).actual, /^Worse: .* overloaded in 3 of the former and 0 of the latter\.$/);
   const costing = (writeUnits: number) => runsOf([1, 2, 3].map(() => ({ p99Ms: 5, writeUnits })));
   assert.equal(check(costing(900), costing(100)).result, "passed");
+});
+
+test("a narrow gap that is unlikely to be chance is named as such", () => {
+  const lineOf = (runs: readonly RunSummary[]) =>
+    baselineLines({ variants: [], baseline: [check(runs, p99(1_000, 1_001, 1_002))] } as never)[0]!;
+  assert.match(lineOf(p99(1_400, 1_401, 1_402)), /^Baseline: slightly worse\. Worse by less than a wide gap: p99 /);
+  assert.match(lineOf(p99(1_010, 1_011, 1_012)), /^Baseline: no regression\. The check compared/);
 });
 
 test("runs that are worse than those of a regression are a regression too, however much they vary", () => {

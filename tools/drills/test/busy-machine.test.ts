@@ -169,3 +169,9 @@ test("a service that fails from its start is not said to lack room for the full 
   assert.equal(all.outcome, "none");
   assert.doesNotMatch(limitsOf(all).join(" "), /no room/);
 });
+
+test("a recheck repeats a scenario while it may have missed its problem, up to four attempts", async () => {
+  const attemptsFor = async (needed: number) =>
+    (await run(correct, ["errors"], { rate: 8, mayHaveMissed: ({ length }) => length < needed })).rates[0]?.length;
+  assert.deepEqual([await attemptsFor(2), await attemptsFor(20)], [2, 4]);
+});

@@ -1,7 +1,7 @@
 // Tests on recorded histories, some of them edited, that a pass says what it lacks.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { cutPath } from "@azimuth/zonal-service/traffic/facts.ts";
+import { cutPath, factsOf } from "@azimuth/zonal-service/traffic/facts.ts";
 import { allJunit } from "../src/report/all/all-reports.ts";
 import type { AllResult } from "../src/judge/all/all-result.ts";
 import { summaryText } from "../src/report/all/all-text.ts";
@@ -54,7 +54,8 @@ test("twenty rare routes have no verdict until `calls` has checked them", () => 
     const calls = { seed: 1, durationMs: 1, runs: 1, routes, problems: [], warnings: [], untried: [] };
     return lastLine(allOf([{ only: "calls", title: "calls", calls }, ...timed.scenarios]));
   };
-  assert.match(withCalls(1), /^all: nothing failed, but little was checked\. /);
+  assert.match(withCalls(4), /^all: no verdict\. .* Checked 4 of 20 routes/);
+  assert.match(withCalls(5), /^all: passed, with gaps\. /);
   assert.match(withCalls(18), /^all: passed, with gaps\. .* Checked 18 of 20 routes and 36 calls\.$/);
   assert.match(withCalls(20), /^all: passed\. .* Checked 20 of 20 routes and 40 calls\.$/);
 });
@@ -162,14 +163,49 @@ test("a problem is evidence for its scenario only if it needs the fault", async 
   );
 });
 
-test("a drill without an assertion about crashes warns of them, also in its last line", async () => {
+test("a crash fails a drill without a limit for crashes, unless a command may have caused it", async () => {
   const history = (await readCase("crash"))[0]!;
-  const text = verdictText(buildVerdict({ ...history, drill: { ...history.drill, assertions: [] } }), style);
+  const textWith = (assertions: History["drill"]["assertions"], faults = history.faults) =>
+    verdictText(buildVerdict({ ...history, faults, drill: { ...history.drill, assertions } }), style);
+  assert.match(textWith([]), /FAILED +no instance crashes[^]*: FAILED\n$/);
+  assert.match(textWith([{ kind: "crashes", max: 99 }]), /: passed/);
+  const command = { ...history.faults[0]!, spec: { kind: "command", command: "./stop" }, until: Infinity } as const;
   assert.match(
-    text,
-    /Warning +instance-1, instance-2 and instance-3 crashed[^]*: passed, with gaps\..* `crashes: 0`\.\n$/,
+    textWith([], [command]),
+    /Warning +instance-1, instance-2 and instance-3 exited[^]*: passed, with gaps\..* `crashes: 0`\.\n$/,
   );
-  assert.doesNotMatch(verdictText(buildVerdict(history), style), /`crashes: 0`/);
+});
+
+test("an observation of containers blames the service only for an exit during a fault that Azimuth injected", async () => {
+  const history = (await readCase("crash"))[0]!;
+  const service = { ...history.drill.service!, compose: "shop" };
+  const blames = (faults: History["faults"]) =>
+    buildVerdict({
+      ...history,
+      faults,
+      drill: { ...history.drill, service, steps: [], assertions: [] },
+    }).assertions.some(({ name }) => name === "no instance crashes");
+  const outside = history.faults.map((fault) => ({ ...fault, outside: { cause: "crash", hasEnded: true } as never }));
+  assert.deepEqual([history.faults, outside, []].map(blames), [true, false, false]);
+});
+
+test("a pass names a response that is too deep or too long to be compared", () => {
+  const nested = (depth: number): unknown => (depth === 0 ? 1 : { in: nested(depth - 1) });
+  const isCut = (body: unknown) => {
+    const facts = factsOf(body, { placeholderByValue: new Map(), now: 0 });
+    const verdict = withRequests(correct, ({ response }) => ({ response: response && { ...response, facts } }));
+    return /Only some members of the responses/.test(verdictText(verdict, style));
+  };
+  const listOf = (length: number) => ({ list: Array.from({ length }, () => 1) });
+  assert.deepEqual([nested(8), nested(9), listOf(1_000), listOf(1_001)].map(isCut), [false, true, false, true]);
+});
+
+test("a pass says that the instances of a lost zone shared their CPUs with the others", async () => {
+  const verdict = buildVerdict((await readCase("shop-correct"))[0]!);
+  const single = { ...verdict, drill: { ...verdict.drill, isScenario: undefined as never } };
+  assert.match(verdictText(single, style), /Assumed .* share the CPUs/);
+  assert.match(limitsOf(allOfVerdicts([verdict])).join(), /share the CPUs/);
+  assert.doesNotMatch(limitsOf(allOfVerdicts([passed])).join(), /share the CPUs/);
 });
 
 test("a pass names the responses that had more members than were compared", () => {

@@ -19,7 +19,7 @@ async function search(range: string, runAt: (value: number) => Partial<LimitRun>
   return { ...limit, text: conclusionOf(limit).join(" ") };
 }
 
-test("the bisection encloses any limit within its precision in ten runs, whichever end passes", async () => {
+test("the bisection encloses any limit within its precision in ten runs and two repeats, whichever end passes", async () => {
   for (let limit = 10; limit < 200; limit++) {
     for (const sign of [1, -1]) {
       const { lastPass, firstFailure, runs } = await search("n=10..200", (value) => ({
@@ -27,7 +27,7 @@ test("the bisection encloses any limit within its precision in ten runs, whichev
       }));
       const [low = 0, high = 0] = [lastPass ?? NaN, firstFailure ?? NaN].sort((one, other) => one - other);
       assert.ok(
-        low <= limit && limit < high && high - low <= Math.max(1, 0.05 * low) && runs.length <= 10,
+        low <= limit && limit < high && high - low <= Math.max(1, 0.05 * low) && runs.length <= 12,
         `${limit} ${sign}`,
       );
       assert.equal(Math.sign((firstFailure ?? 0) - (lastPass ?? 0)), sign);
@@ -60,6 +60,23 @@ test("the conclusion tells the service's limit from the machine's, and says whet
   );
   const { outcome, runs } = await search("n=1..9", () => ({ result: "none" }));
   assert.deepEqual([outcome, runs.length], ["none", 1]);
+});
+
+test("a result that does not repeat is no limit", async () => {
+  const failingOnceAt = (noisy: (value: number) => boolean, limit: number) => {
+    const seen = new Set<number>();
+    return search("n=1..9", (value) => {
+      const isNoise = noisy(value) && !seen.has(value);
+      seen.add(value);
+      return { result: value > limit || isNoise ? "failed" : "passed" };
+    });
+  };
+  const { lastPass, firstFailure, text } = await failingOnceAt((value) => value === 3, 6);
+  assert.deepEqual([lastPass, firstFailure], [2, 9]);
+  assert.match(text, /^n passes at 2 and fails at 9\. The limit is not sharp: the result varied .* at 3\./);
+  const none = await failingOnceAt((value) => value === 9, 9);
+  assert.deepEqual([none.outcome, none.firstFailure], ["none", null]);
+  assert.match(none.text, /^No limit was found: the result varied between the runs at 9\./);
 });
 
 test("a value replaces or adds its field, and a path that leads nowhere is refused", () => {

@@ -151,6 +151,52 @@ test("calls may have failed unseen unless their client had attempts to spare, or
   assert.equal(doubtOf({}, {}, true), "0");
 });
 
+test("a router that the drill kills hides calls too, unless it was unused, or a relay has seen all of them", () => {
+  const injected = { ...span(5_000, 15_000), until: start + 15_000, processes: ["router-2"] };
+  const countOf = (kind: string, more: object = {}, client: object = { attemptsMax: 3 }) => {
+    const calls = callsOf(Array.from({ length: 100 }, (_, at) => read(100 * at, 1, client)));
+    const gaps = [{ router: "router-2", ...span(4_500, 15_000) }];
+    const options = { routers: ["router-2"], gaps, countsItself: () => false, ...more };
+    return findUnseenFailures(calls, [{ ...injected, spec: { kind } } as unknown as LoggedFault], options).countMax;
+  };
+  assert.deepEqual([countOf("kill"), countOf("kill", { usedRouters: ["router-1"] }), countOf("pause")], [60, 0, 0]);
+  assert.deepEqual([countOf("stop"), countOf("stop", {}, { attemptsMax: 1 })], [0, 60]);
+  const relayedWith = (...statuses: readonly number[]) => {
+    const relayed = statuses.map((status) => ({ ...span(5_000, 5_100), status, error: null, invocation: "a" }));
+    return countOf("kill", { relayed }, { client: "key host instance-1 sdk" });
+  };
+  assert.deepEqual([relayedWith(0, 200), relayedWith(0), relayedWith(0, 503)], [0, 1, 1]);
+});
+
+test("a retry shows that a client outlasts a kill, unless it has abandoned another call", () => {
+  const countOf = (other: object) => {
+    const special: Record<number, object> = { 55: { attempt: 2 }, 90: other };
+    const calls = callsOf(
+      Array.from({ length: 100 }, (_, at) => read(100 * at, 1, { attemptsMax: 3, ...special[at] })),
+    );
+    const gaps = [{ router: "router-2", ...span(4_500, 15_000) }];
+    const fault = { ...kill, spec: { kind: "kill" } } as LoggedFault;
+    return findUnseenFailures(calls, [fault], { routers: ["router-2"], gaps, countsItself: () => false }).countMax;
+  };
+  assert.deepEqual([countOf({}), countOf({ status: 0, error: "ClientDisconnected" })], [0, 60]);
+});
+
+test("a retry after an error of another router does not show that a client outlasts a kill", () => {
+  const records = Array.from({ length: 100 }, (_, at) => read(100 * at, 1, { attemptsMax: 3 }));
+  const retry = read(5_550, 1, { attempt: 2, attemptsMax: 3, invocation: "a" });
+  const failure = read(5_510, 1, { attemptsMax: 3, invocation: "a", status: 500, error: "InternalServerError" });
+  const options = {
+    routers: ["router-2"],
+    gaps: [{ router: "router-2", ...span(4_500, 15_000) }],
+    countsItself: () => false,
+  };
+  const reasonOf = (...more: typeof records) =>
+    findUnseenFailures(callsOf([...records, ...more]), [{ ...kill, spec: { kind: "kill" } } as LoggedFault], options)
+      .reason;
+  assert.equal(reasonOf(retry), undefined);
+  assert.equal(reasonOf(failure, retry), "a call that the client abandons leaves no record");
+});
+
 test("a connection that closes while its router is away is no timeout of the client", () => {
   const closed = (at: number) => read(at, 1, { status: 0, error: "ClientDisconnected" });
   assert.equal(measureUnanswered(callsOf([closed(1_000), closed(6_000)]), [kill]).timedOut?.requests, 1);

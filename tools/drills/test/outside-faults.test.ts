@@ -15,6 +15,8 @@ import { key, request, start } from "./fixtures.ts";
 interface Scenario {
   /** The processes that are down in this period, in milliseconds since the start. */
   readonly down: readonly string[];
+  /** Whether they are killed, and not shut down. */
+  readonly isKilled?: boolean;
   readonly from: number;
   readonly to: number;
   readonly failsAt?: (ms: number) => boolean;
@@ -88,7 +90,7 @@ async function run(scenario: Scenario) {
       const [zero, hasRestarted] = [clock.wallNow() - clock.now() + 3_600_000, clock.now() >= to];
       const fault = {
         id: "1",
-        cause: "shutdown",
+        cause: scenario.isKilled ? "no-response" : "shutdown",
         processes: down,
         sentence: `${down.join()} was shut down (not injected)`,
       } as const;
@@ -253,6 +255,14 @@ test("errors are untested after the loss of a router if the application does not
   assert.deepEqual(
     [assertions[0]?.result, assertions[0]?.actual],
     ["untested", "calls to router-2 may have failed unseen, as the client does not retry"],
+  );
+});
+
+test("errors are untested after a router is killed if no retry shows that the calls outlasted that", async () => {
+  const { assertions } = await run({ down: ["router-2"], isKilled: true, from: 3_000, to: 13_000, failsOver: true });
+  assert.deepEqual(
+    [assertions[0]?.result, assertions[0]?.actual],
+    ["untested", "calls to router-2 may have failed unseen, as a call that the client abandons leaves no record"],
   );
 });
 

@@ -72,6 +72,19 @@ test("a share or a percentile passes only if the calls since the first fault cou
   );
 });
 
+test("a call that may still wait for its retry at the end leaves `errors` untested", () => {
+  const resultOf = (starts: readonly number[], attemptsMax: number) => {
+    const { calls: others, ...evidence } = evidenceOf(1_000, 900);
+    const failure = { status: 500, error: "InternalServerError", invocation: "a", attemptsMax };
+    const attempts = starts.map((at, before) => request(at, "PutItem", put(0), { ...failure, attempt: before + 1 }));
+    const calls = [...others, ...callsOf(attempts)];
+    return checkFailedShare(0, { ...evidence, calls, stats: computeCallStats(calls, evidence.times) }).result;
+  };
+  assert.equal(resultOf([2_000, 3_500, 6_500], 10), "untested");
+  assert.equal(resultOf([2_000, 3_500, 6_500], 3), "failed", "it has no attempt left");
+  assert.equal(resultOf([2_000, 2_100, 2_300], 10), "failed", "its retry is long overdue");
+});
+
 test("a limit that no run could exceed is untested", () => {
   const evidence = evidenceOf(100, 100, 50);
   const requests = evidence.calls.map(({ began, ended }) => ({ began, ended, failure: null }));
@@ -185,6 +198,22 @@ test("an alarm that the drill did not watch is untested when its history is judg
   assert.equal(
     buildVerdict(withDrill(history, drill)).why,
     'Untested: "the alarm Errors" (the drill did not watch it).',
+  );
+});
+
+test("a quiet alarm is untested if a killed router has lost its metrics of an earlier fault", async () => {
+  const history = { ...(await passing()), alarms: [resultOf("quiet", true, "it is OK", oneRun)] };
+  const [first] = history.faults;
+  const resultWith = (name: string, afterMs: number) => {
+    const at = first!.began + afterMs;
+    const spec = { kind: "kill", target: name } as const;
+    const kill = { fault: `${name} is killed`, spec, processes: [name], began: at, ended: at, until: at };
+    const { assertions } = buildVerdict({ ...history, faults: [first!, kill] });
+    return assertions.find((each) => each.name === "quiet")?.result;
+  };
+  assert.deepEqual(
+    [resultWith("router-2", 2_000), resultWith("router-2", 0), resultWith("node-2", 2_000)],
+    ["untested", "passed", "passed"],
   );
 });
 

@@ -139,6 +139,14 @@ test("every report shows the effect of a shift, and lists it as a mitigation", (
   );
 });
 
+test("the phases say how much of the last one counts as during the faults", () => {
+  const verdict = verdictWith([faultOf("az-2 is down", "kill", 10_000, 20_000)], () => ({}));
+  const textAt = (ms: number) =>
+    verdictText({ ...verdict, times: { ...verdict.times, faultsEnded: start + ms } }, { colour: false });
+  assert.match(textAt(34_500), /The first 14\.5 s of the last phase count as "during"/);
+  assert.doesNotMatch(textAt(21_000), /of the last phase/);
+});
+
 test("a drill with many steps shows its worst phases, and marks those with too few calls", () => {
   const faults = Array.from({ length: 15 }, (_, at) =>
     faultOf(`step ${at}`, "kill", 4_000 + 2_000 * at, 5_000 + 2_000 * at),

@@ -7,7 +7,8 @@ import { limitsOf, stateOf } from "../src/report/all/all-wording.ts";
 import { judgeRecheck } from "../src/judge/all/recheck.ts";
 import type { DrillVerdict } from "../src/judge/drill-verdict.ts";
 import { blameMachine } from "../src/judge/excuse-overload.ts";
-import { problemsHeadline } from "../src/report/problems/problem-text.ts";
+import { mergeProblems } from "../src/judge/problems/merge-problems.ts";
+import { occurrenceText, problemsHeadline } from "../src/report/problems/problem-text.ts";
 import { buildVerdict } from "../src/judge/build-verdict.ts";
 import type { History } from "../src/evidence/history.ts";
 import type { UserOverload } from "../src/measure/overload.ts";
@@ -135,4 +136,47 @@ test("accepting the crash of one service does not accept that of another", async
     buildVerdict(history).problems!.map(({ key }) => key),
   );
   assert.deepEqual([all.outcome, all.problems[0]?.summary], ["failed", "worker@az-1 exited unexpectedly."]);
+});
+
+test("one attempt does not show that a rare problem is fixed", () => {
+  const recheck = (changes: object, attempts: number) => {
+    const all = allOfVerdicts([flawed[1]!]);
+    const [problem, verdicts] = [{ ...problems[0]!, ...changes }, Array.from({ length: attempts }, () => flawed[1]!)];
+    const scenario = { ...all.scenarios[0]!, attempts: verdicts.map((verdict) => ({ verdict, reason: undefined })) };
+    const { outcome, conclusion } = judgeRecheck({ problem, earlier: problems }, { ...all, scenarios: [scenario] });
+    return `${outcome}: ${conclusion}`;
+  };
+  assert.match(recheck({ count: 2 }, 1), /^none: .* only 2 requests showed it, so its absence in 1 attempt may be/);
+  assert.match(recheck({ count: 2 }, 4), /^passed: Problem 1 is fixed/);
+  assert.match(recheck({ count: 1 }, 4), /^none: /);
+  assert.match(recheck({ count: 1, severity: "lasting failure" }, 4), /^passed: Problem 1 did not recur in 4 attempts/);
+});
+
+test("a cause that only timed scenarios have inferred is probable, until a check has seen it", async () => {
+  const hidden = problems[1]!;
+  assert.match(occurrenceText(hidden), /This cause is only probable.* under load\.$/);
+  const [storm] = allOfVerdicts(await judge("shop-retry-storm")).problems;
+  assert.match(occurrenceText(storm!), /This cause is only probable.* under load\.$/);
+  const seen = { ...hidden, count: 1, doubt: undefined };
+  assert.doesNotMatch(occurrenceText(mergeProblems([hidden, seen])), /probable/);
+});
+
+test("a long wait for DynamoDB names the settings of a client that could not have ended it", async () => {
+  const [hang] = allOfVerdicts(await judge("no-timeout")).problems;
+  assert.match(hang!.summary, /TCP keepalive and connect timeouts were not tested/);
+});
+
+test("a refused outside host excuses no change that an SDK's retry has applied twice, but any other problem", async () => {
+  const judgeRefused = async (name: string) => {
+    const [history] = (await readCase(name)) as [History];
+    const { outcome, problems } = buildVerdict({
+      ...history,
+      service: { ...history.service!, hasSuspectRefusal: true },
+    });
+    return [outcome, ...problems!.map(({ kind }) => kind)];
+  };
+  assert.deepEqual(await judgeRefused("retried-add"), ["failed", "applied-twice"]);
+  assert.deepEqual(await judgeRefused("race"), ["failed", "lost-update"]);
+  assert.deepEqual(await judgeRefused("unprocessed-items"), ["none"]);
+  assert.deepEqual(await judgeRefused("dropped-writes"), ["none"]);
 });

@@ -33,7 +33,8 @@ test("a drill whose fault meets a process that no request needs has no verdict",
     "router-2": "none",
   })) {
     const { run } = cluster({ processes: [target], more: { readStatus } });
-    const verdict = await run(drillOf({ atMs: 0, fault: kill(target, 1_000) }));
+    // This client shows no retries, so `errors` would be untested after the kill of its router.
+    const verdict = await run({ ...drillOf({ atMs: 0, fault: kill(target, 1_000) }), assertions: [] });
     const hasNote = verdict.notes.some((note) => note.startsWith(`No request needed ${target} `));
     assert.deepEqual([verdict.outcome, hasNote], [outcome, outcome === "none"], target);
   }

@@ -119,6 +119,9 @@ function scenariosWith([TableName = "", id = "", amount = "", owner = "", IndexN
     counter: [lostThenRepeated(0, "UpdateItem", add)],
     race: race(1),
     timestamps: race(1_700_000_000),
+    microseconds: race(1_700_000_000_000_000),
+    distantExpiry: race(2_000_000_000),
+    bytes: race(5_000_000_000),
     ownCondition: [lostThenRepeated(0, "PutItem", create, { status: 400, error: "ConditionalCheckFailedException" })],
     conflict: [
       lostThenRepeated(
@@ -146,6 +149,9 @@ test("renaming tables, indexes and attributes changes no finding, guarantee or t
     counter: ["error applied twice 2", "held"],
     race: ["error lost update 2", "held"],
     timestamps: ["timestamp", "held"],
+    microseconds: ["timestamp", "held"],
+    distantExpiry: ["warning lost update 2", "held"],
+    bytes: ["error lost update 2", "held"],
     ownCondition: ["warning retry failed its own condition", "held"],
     conflict: [],
     staleRead: ["warning stale read", "held"],

@@ -48,6 +48,10 @@ test("the retries of the SDK and of the application both multiply the requests",
     check({ kind: "amplification", factorMax: 3 }, steady(), bySdk, byLoop),
     /^failed: retries multiplied the DynamoDB attempts by 4:/,
   );
+  assert.equal(
+    check({ kind: "amplification", factorMax: 4 }, steady(), bySdk, byLoop),
+    "passed: 4; a retry under a new key is not counted",
+  );
   assert.match(check({ kind: "amplification", factorMax: 3 }, steady()), /^untested/);
 });
 
@@ -158,7 +162,7 @@ test("a backlog needs a baseline, and must follow the faults", () => {
   assert.match(checkAfter(steady(), at(20, 15_000, 25_000)), /^untested: the drill ended after 10 s/);
   assert.match(
     checkAfter(steady(), at(100, 15_000, 22_000), at(20, 22_000, 25_000)),
-    /^passed: the call rate did not rise/,
+    /^passed: the call rate did not rise; a queue that is worked off at the usual rate is not seen$/,
   );
 });
 

@@ -49,7 +49,7 @@ test("content that is gone from a 200 after a failed read is wrong, whatever for
   });
   for (const [usual, hidden, text, status] of [
     [growing, { products: [] }, '200 with "products": []'],
-    [growing, { error: "down" }, '200 with no "products" and "error": "down"'],
+    [growing, {}, "200 with {}"],
     [() => ({ values: [1, 2] }), { values: [1, null] }, '200 with "values[]": 1, null'],
     [() => [1, 2, 3], [1], "200 with a list of 1"],
     [() => ({ data: { n: 1 } }), { data: null }, '200 with "data": null'],
@@ -568,4 +568,73 @@ test("a changed response is explained by a retried addition only if that call re
       step.respond(200, { likes: isHit(step) ? 2 : 1 });
     }).symptoms.map(({ diagnosis }) => diagnosis.rule.kind);
   assert.deepEqual([kindsWith("ALL_NEW"), kindsWith("NONE")], [["applied-twice"], ["changed-response"]]);
+});
+
+test("a 200 whose body may report its failed call is undecided, and neither wrong nor lost", () => {
+  const writing =
+    (failure: object) =>
+    (step: Step): void => {
+      step.put("Orders", { id: step.id }, isHit(step) ? { fate: "failed" } : {});
+      step.respond(200, isHit(step) ? failure : { gut: true });
+    };
+  for (const [{ found, checks }, quote] of [
+    [
+      judgeScript(
+        hiding(() => ({ rows: [1] }), { fehler: "nein" }),
+        reading,
+      ),
+      '"fehler": "nein"',
+    ],
+    [judgeScript(writing({ fehler: "nein" })), '"fehler": "nein"'],
+    [judgeScript(writing({ gut: false })), '"gut": false'],
+  ] as const) {
+    const reason = checks[0]?.undecided?.[0]?.reason ?? "";
+    assert.deepEqual(
+      [found, reason.includes(quote), reason.startsWith("after a failed call, 6 ")],
+      [[], true, true],
+      reason,
+    );
+  }
+  assert.deepEqual(judgeScript(writing({ gut: true })).found, ["error: 6 lost"]);
+});
+
+/** A worker ships each order, but not during the fault. A list shows whether the latest order is shipped. */
+const listing =
+  (isShipped: (step: Step) => boolean, { hides = false } = {}) =>
+  (step: Step): void => {
+    const { id, n, put, get, poll, respond, isFaulty } = step;
+    poll({ after: 40, ...(isFaulty && { fate: "failed" }) });
+    if (n % 2 === 1) {
+      get(hides && isFaulty ? { fate: "failed" } : {});
+      return respond(200, { latest: { item: "tea", ...(isShipped(step) && { carrier: "post" }) } }, reading);
+    }
+    put("Orders", { id });
+    respond(201, { id });
+    put("Orders", { id, carrier: "post" }, { after: isFaulty ? 100 * (120 - n) + 50 : 50 });
+  };
+
+test("a list that may show a worker's unfinished work leaves no verdict, unless a rule accepts it", () => {
+  const script = listing(({ isFaulty }) => !isFaulty);
+  const reasonsOf = ({ checks }: ReturnType<typeof judgeScript>) =>
+    checks.flatMap(({ undecided = [] }) => undecided.map(({ reason }) => reason));
+  const result = judgeScript(script);
+  assert.deepEqual(result.found, ["warning: 30 wrong"]);
+  assert.match(reasonsOf(result).join(), /^30 GET \/products .* a worker's unfinished work on Orders; .*`ignore`/);
+  const accepted = judgeScript(script, { ignore: [{ type: "wrong", route: reading.line, attribute: "latest" }] });
+  assert.deepEqual([accepted.found, reasonsOf(accepted)], [[], []]);
+});
+
+test("a worker excuses neither a list whose own call has failed, nor one that differs at only one instance", () => {
+  assert.deepEqual(judgeScript(listing(({ isFaulty }) => !isFaulty, { hides: true })).found, ["error: 30 wrong"]);
+  const impatient = (step: Step): void =>
+    listing(({ isFaulty }) => !isFaulty)({ ...step, get: () => step.get(step.isFaulty ? { after: 20 } : {}) });
+  assert.deepEqual(judgeScript(impatient).found, ["error: 30 wrong"], "the route has not waited for its call");
+  const readingToo = (step: Step): void => {
+    step.get({ after: 60 });
+    listing(({ isFaulty }) => !isFaulty, { hides: true })(step);
+  };
+  assert.deepEqual(judgeScript(readingToo).found, ["error: 30 wrong"], "the worker makes the same call as the route");
+  assert.deepEqual(judgeScript(listing(({ isFaulty, instance }) => !isFaulty || instance !== "instance-1")).found, [
+    "error: 10 wrong",
+  ]);
 });

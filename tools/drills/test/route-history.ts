@@ -1,7 +1,7 @@
 // Builds the history of a service from a script of its requests, for the checks of responses and items. There are 300
 // requests, ten a second and to three instances in turn. A fault lasts from the 60th to the 120th.
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
-import type { InstancePeriod, UserRequest } from "@azimuth/zonal-service/evidence.ts";
+import type { InstancePeriod, UserRequest, VerifyingRead } from "@azimuth/zonal-service/evidence.ts";
 import { OperationRecorder } from "@azimuth/zonal-service/traffic/operations.ts";
 import { Secrets } from "@azimuth/zonal-service/traffic/secrets.ts";
 import type { StoredItem } from "../src/evidence/service-record.ts";
@@ -26,6 +26,8 @@ export interface Step {
   put(table: string, item: Plain & { readonly id: string }, options?: CallOptions): void;
   remove(table: string, id: string, options?: CallOptions): void;
   get(options?: CallOptions): void;
+  /** Scans the tasks of a worker. */
+  poll(options?: CallOptions): void;
   /** Updates an item that all requests share, with none of their values. */
   updateShared(expression: string, options?: CallOptions): void;
   /** Increments a counter. If the response is lost, the SDK's retry increments it again. */
@@ -39,6 +41,8 @@ export interface Options {
   readonly periods?: readonly InstancePeriod[];
   readonly isSettled?: boolean;
   readonly blindSpans?: readonly { began: number; ended: number }[];
+  /** Gives each request of the route `line` a verification, which passes if this returns true for its position. */
+  readonly isVerified?: (n: number) => boolean;
   /** Changes the tables after the last request, as TTL does. */
   readonly expires?: (item: StoredItem) => boolean;
 }
@@ -110,6 +114,7 @@ export function judgeScript(script: (step: Step) => void, options: Options = {})
       put: (table, item, own) => write(table, item.id, item, own),
       remove: (table, key, own) => write(table, key, null, own),
       get: (own) => void call("GetItem", "Orders", {}, own),
+      poll: (own) => void call("Scan", "Outbox", {}, own),
       updateShared: (UpdateExpression, own) =>
         void call("UpdateItem", "Stock", { Key: { id: { S: "tea" } }, UpdateExpression }, own),
       add(isLost, ReturnValues) {
@@ -165,13 +170,20 @@ export function judgeScript(script: (step: Step) => void, options: Options = {})
     KeySchema: [{ AttributeName: "id", KeyType: "HASH" }],
     timeToLive: options.expires && "ttl",
   }));
+  const own = options.isVerified ? requests.filter(({ name }) => name === options.line) : [];
+  const reads = own.map(({ name, arrival, instance }, n): VerifyingRead => {
+    const [answer, status] = options.isVerified?.(n) ? (["kept", 200] as const) : (["missing", 404] as const);
+    const [began, ended] = [timeOf(310), timeOf(311)];
+    return { name, arrival, instance, began, ended, status, answer, purpose: "final", text: `it got ${status}` };
+  });
+  for (const each of own) Object.assign(each, { hasVerification: true });
   const tolerated: string[] = [];
   const result = checkRoutes(
     {
       drill: options,
       records,
       tolerate: (name) => void tolerated.push(name),
-      record: { requests, reads: [], calls: [], periods: options.periods ?? [] },
+      record: { requests, reads, calls: [], periods: options.periods ?? [] },
       faults: [
         {
           fault: "a fault",

@@ -16,6 +16,7 @@ import { withSeed } from "../src/run/timed/run-steps.ts";
 import { readingOf, tableReport } from "./capacity-readings.ts";
 import { cluster, drillOf, kill, metric, service, type MockOptions } from "./mock-cluster.ts";
 import { mockOperations, seenOperation, timelineOf } from "./mock-operations.ts";
+import { isNodeName } from "../src/judge/examine-traffic.ts";
 
 test("a drill injects faults on schedule, heals when the last fault has ended, and watches on", async () => {
   const { actions, run } = cluster();
@@ -112,6 +113,30 @@ test("the calls of a cold start are not the measure of a manual drill's recovery
     meanwhile: async () => {},
   });
   assert.deepEqual([outcome, stats.before.longestMs], ["failed", 5]);
+});
+
+test("a fault during the second measurement leaves a verdict only after enough healthy calls", async () => {
+  const reasonOf = async (coldUntil: number, faultAt: number) => {
+    const { clock, others, run } = cluster({ coldUntil });
+    const fault = { kind: "cut", target: "az-1" } as const;
+    clock.after(faultAt, () =>
+      others.push({ id: "cut", fault, processes: ["node-1"], since: clock.wallNow(), until: null }),
+    );
+    return (await run({ ...drillOf(), steadyMs: 3_000 }, { meanwhile: async () => {} })).why;
+  };
+  assert.equal(await reasonOf(3_000, 5_500), null);
+  assert.match(
+    (await reasonOf(3_000, 3_500)) ?? "",
+    /^The machine is overloaded: .* before it could be measured again/,
+  );
+  assert.match((await reasonOf(Infinity, 5_500)) ?? "", /^The machine is overloaded: a quarter of the calls/);
+});
+
+test("the capacity of a drill does not include its cold start", async () => {
+  const readUsage = async () => readingOf({ "router-1": tableReport(Math.min(2_000, cold.clock.now())) });
+  const cold: ReturnType<typeof cluster> = cluster({ coldUntil: 3_000, more: { readUsage } });
+  const verdict = await cold.run({ ...drillOf(), steadyMs: 3_000 }, { meanwhile: async () => {} });
+  assert.equal(verdict.overCapacity, undefined);
 });
 
 test("a command assertion runs beside the application, and again after its end only if it fails", async () => {
@@ -672,4 +697,17 @@ test("an observation passes with an operation that someone else has finished, an
   assert.equal(await observe("refused"), "none: Drain of node-4 was refused: A reason.");
   assert.equal(await observe("waiting"), "none: Drain of node-4 did not finish: A reason.");
   assert.match(await observe("finished", -500), /^none: No fault/);
+});
+
+test("a verdict notes that a silent kill has not tested the syncing of writes", async () => {
+  const hasNote = async (silent: boolean) => {
+    const fault = { kind: "kill", target: "az-1", forMs: 2_000, silent } as const;
+    const { notes } = await cluster().run(drillOf({ atMs: 0, fault }));
+    return notes.some((note) => note.includes("keeps the writes that were not synced"));
+  };
+  assert.deepEqual([await hasNote(true), await hasNote(false)], [true, false]);
+});
+
+test("a node is recognized by its name, also with a region", () => {
+  assert.deepEqual(["node-1", "us-east-1/node-12", "us-east-1/router-1"].map(isNodeName), [true, true, false]);
 });

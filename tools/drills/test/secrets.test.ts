@@ -1,5 +1,6 @@
 // Tests which values count as secrets, that none reaches a verdict or a history, and that masking changes no verdict.
 import assert from "node:assert/strict";
+import { createHash } from "node:crypto";
 import { test } from "node:test";
 import { parseEnv } from "node:util";
 import { markup } from "@azimuth/foundation/text/markup.ts";
@@ -260,10 +261,21 @@ test("a short password is masked beside its name in JSON, YAML and logs, and alo
     ["token: mysql://ann:root@db", "token: mysql://ann:***@db"],
     ["cannot log in with x7#Qp or x7%23Qp", "cannot log in with *** or ***"],
     ["the key k9z2. The id ak9z2b stays", "the key ***. The id ak9z2b stays"],
+    ["ALTER USER root PASSWORD 'root'", "ALTER USER root PASSWORD '***'"],
+    ["CREATE USER root IDENTIFIED BY 'root'", "CREATE USER root IDENTIFIED BY '***'"],
+    ['{"password" => "root"} <password>root</password>', '{"password" => "***"} <password>***</password>'],
+    ["password:   root", "password:   ***"],
     ["the root of ab; password: required", "the root of ab; password: required"],
   ] as const;
   for (const [text, masked] of cases) assert.equal(secrets.removeFrom(text), masked);
   assert.equal(maskedFile("a.json", '{"output":"with k9z2"}', secrets), '{"output":"with ***"}');
+});
+
+test("a short password of the traffic is masked beside its name", () => {
+  const secrets = new Secrets();
+  secrets.addConfigured("4821");
+  assert.equal(secrets.removeFrom('{"password":"4821"} in 4821 ms'), '{"password":"***"} in 4821 ms');
+  assert.deepEqual(secrets.given(), []);
 });
 
 test("the words of a command are secrets by their option or their form, and its paths and names are not", () => {
@@ -326,6 +338,32 @@ test("a given secret is still masked after any number of others", () => {
   secrets.addGiven(["marked-1"]);
   secrets.addSeen(many(2e6));
   assert.equal(secrets.removeFrom("marked-1"), "***");
+});
+
+test("the tokens from the middle of a long run are masked, also where they are escaped, and other ids are not", () => {
+  const secrets = new Secrets();
+  const digest = (count: number): string => createHash("sha256").update(String(count)).digest("hex");
+  const forms = [
+    (count: number) => digest(count).slice(0, 32),
+    (count: number) => `${digest(count).slice(0, 10)}/${digest(count).slice(10, 20)}=`,
+    (count: number) => `session-${count.toString(36)}-k`,
+  ];
+  const tokenOf = (count: number): string => forms[count % forms.length]!(count);
+  for (let count = 0; count < 120_000; count++) {
+    if (count % 10 === 0) secrets.add(tokenOf(count));
+    else secrets.addSeen([tokenOf(count)]);
+  }
+  for (let count = 0; count < 120_000; count += 97) {
+    const [token, other] = [tokenOf(count), tokenOf(count + 120_000)];
+    assert.equal(
+      secrets.removeFrom(`S#${token} id%3D${encodeURIComponent(token)} ${other}`),
+      `S#*** id%3D*** ${other}`,
+    );
+    assert.equal(
+      secrets.removeFrom(token, (_, { isSent }) => String(isSent)),
+      String(count % 10 === 0),
+    );
+  }
 });
 
 test("an accepted file loses the passwords that 0.8 has recorded, and its entries keep their commands", () => {

@@ -222,15 +222,19 @@ test("an instance that does not return fails the recovery, and one that starts s
     };
   const kill = "{ fault: kill, target: az-2, for: 3s }";
   assert.equal((await runVirtual(drill(kill), restarting(8_000))).outcome, "passed");
-  for (const [more, name] of [
-    ["", /^users recover/],
-    ["assertions: [user errors: 50%]", /^every instance returns/],
+  for (const [more, name, otherCount] of [
+    ["", /^users recover/, 0],
+    ["assertions: [user errors: 50%]", /^users recover/, 0],
+    ["assertions: [userRecoveryMs: 4s]", /^every instance returns/, 1],
   ] as const) {
     const [failed, ...others] = (await runVirtual(drill(kill, { more }), restarting(Infinity))).assertions.filter(
       ({ result }) => result !== "passed",
     );
     assert.match(failed?.name ?? "", name);
-    assert.deepEqual([failed?.actual, others], ["instance-2 did not return: GET /health got HTTP 500", []]);
+    assert.deepEqual(
+      [failed?.actual, others.length],
+      ["instance-2 did not return: GET /health got HTTP 500", otherCount],
+    );
   }
 });
 

@@ -2,6 +2,7 @@
 // verdict without evidence.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { OutsideHosts } from "@azimuth/harness/guard/outside-hosts.ts";
 import { compareVariants } from "../src/judge/compare/comparison.ts";
 import { readSavedReport } from "../src/judge/compare/saved-report.ts";
 import { summarizeRun } from "../src/judge/compare/run-summary.ts";
@@ -288,6 +289,37 @@ test("a fault on one zone's calls fails only that zone's users, while its health
   );
 });
 
+test("a failure after a refused host has no verdict, unless the steady state has worked without that host", async () => {
+  for (const [isAlways, expected] of [
+    [true, "failed"],
+    [false, "none"],
+  ] as const) {
+    const [outside, refused] = [new OutsideHosts(), [] as string[]];
+    outside.watch(() => refused.splice(0));
+    const { outcome, problems } = await runVirtual(
+      drill("{ fault: endpoint, target: instance-1, effect: unavailable, for: 1s }", "assertions: [crashes: 0]"),
+      shop((serve, { exit }) => async (message) => {
+        const status = await serve(message);
+        if (isAlways || status === 503) refused.push("mail.example.test");
+        return status === 503 ? (exit(3), new Promise(() => {})) : status;
+      }),
+      { outside },
+    );
+    assert.deepEqual([outcome, problems?.length === 0], [expected, !isAlways]);
+  }
+});
+
+test("a drill ends without a verdict when its service's calls may no longer be repeated", async () => {
+  let sent = 0;
+  const { outcome, why } = await runVirtual(
+    drill("{ fault: endpoint, target: instance-1, effect: unavailable, for: 60s }"),
+    shop((serve) => (message) => (sent++, serve(message))),
+    { refusedAtMs: 5_000 },
+  );
+  assert.deepEqual([outcome, why], ["none", "It has connected."]);
+  assert.ok(sent > 0 && sent < 300, `${sent} requests`);
+});
+
 test("an instance that exits unexpectedly is a crash, and is restarted", async () => {
   const { users, causes, notes } = await runVirtual(
     drill("{ fault: endpoint, target: instance-1, effect: unavailable, for: 1s }"),
@@ -515,4 +547,54 @@ test("a server that ends under a running command is told from one that only fail
       [["absent-instance", hasDeadServer]],
     );
   }
+});
+
+for (const [writes, isStorm] of [
+  ["a user's repetition", false],
+  ["every attempt", true],
+] as const) {
+  test(`more calls for ${writes} are ${isStorm ? "a" : "no"} retry storm`, async () => {
+    const { causes, problems = [] } = await runVirtual(
+      drill(outage).replace(`requests: [${order}]`, "rate: 15, retries: 2, requests: ['PUT /orders/{id}']"),
+      shop((_, { call, items, now }) => {
+        let failedAt = Infinity;
+        return async ({ path }) => {
+          const id = { S: path.slice(-36) };
+          const count = items.has(path) || (isStorm && now() > failedAt) ? 6 : 1;
+          items.add(path);
+          for (let made = 0; made < count; made++) {
+            if (!(await call("PutItem", { Item: { id } }))) failedAt = Math.min(failedAt, now());
+          }
+          return now() >= failedAt ? 503 : 200;
+        };
+      }),
+    );
+    assert.deepEqual(
+      [causes?.includes("retry storm"), problems.map(({ kind }) => kind)],
+      [isStorm, [isStorm ? "retry-storm" : "lasting-errors"]],
+    );
+  });
+}
+
+test("a refused outside host does not excuse the database", async () => {
+  const [outside, refused] = [new OutsideHosts(), [] as string[]];
+  outside.watch(() => refused.splice(0));
+  const { outcome, problems, gap } = await runVirtual(
+    drill(outage, "assertions: [user errors: 0%]"),
+    shop((serve, { call, sleep, name }) => {
+      const Key = { id: { S: name } };
+      void sleep(4_000)
+        .then(() => call("PutItem", { Item: Key }))
+        .then(() => sleep(100))
+        .then(() => call("GetItem", { Key, ConsistentRead: true }));
+      return async (message) => {
+        const status = await serve(message);
+        if (status === 503) refused.push("mail.example.test");
+        return status;
+      };
+    }),
+    { outside, losesWrites: true },
+  );
+  assert.deepEqual([outcome, problems?.map(({ kind }) => kind)], ["failed", ["database"]]);
+  assert.match(gap?.message ?? "", /outside host was refused/);
 });

@@ -175,3 +175,35 @@ test("a drill file fails a start without any assertion of its own", async () => 
   const { failures } = await runVirtual(text, web(exiting(cache), needing()));
   assert.deepEqual(failures, ["failed: a new instance waits only for what it needs"]);
 });
+
+for (const [scenario, attempt] of [
+  ["start-during-outage", database],
+  ["start-without-cache", cache],
+] as const) {
+  /** Returns the scenario's result, and whether the last process of a worker has met the outage. */
+  const runWorker = async (connectMs: number) => {
+    let hasMetOutage = false;
+    const others = web(async () => {}, needing(attempt));
+    const model: Model = (process) => {
+      if (!process.name.startsWith("jobs")) return others(process);
+      void process.sleep(connectMs).then(async () => (hasMetOutage = !(await attempt(process))));
+      return async () => 200;
+    };
+    const worker =
+      '  jobs: { run: jobs, protocol: none, zones: [az-1], startup: 25s, env: { CACHE: "{services.cache.port}" } }';
+    const { shown, result } = await run(scenario, model, systemWith().replace("traffic:", `${worker}\ntraffic:`));
+    const [fault] = result.verdict!.faults;
+    return { shown, hasMetOutage, outageMs: fault!.ended - fault!.began };
+  };
+
+  test(`${scenario} lasts until a worker that is slow to connect has met it, and no longer for a quick one`, async () => {
+    for (const connectMs of [100, 15_000]) {
+      const { shown, hasMetOutage, outageMs } = await runWorker(connectMs);
+      assert.deepEqual([shown, hasMetOutage, outageMs > 15_000], ["passed", true, connectMs === 15_000]);
+    }
+  });
+
+  test(`${scenario} is not tested if a worker connects only after its time for a start`, async () => {
+    assert.match((await runWorker(29_500)).shown ?? "", /^not tested: jobs@az-1 may not have called/);
+  });
+}

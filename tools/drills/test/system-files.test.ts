@@ -166,9 +166,10 @@ test("assertions that the user has not written allow for a failover, once", () =
   };
   assert.deepEqual(["", "serviceAssertions: [user outage: 2s]", "assertions: [user outage: 2s]"].map(limitsOf), [
     [9_000, 14_000, 14_000],
-    [6_000, 14_000],
-    [2_000, 10_000],
+    [14_000, 6_000, 14_000],
+    [14_000, 2_000, 14_000],
   ]);
+  assert.deepEqual(limitsOf("assertions: [user recovery: 2s]"), [9_000, 2_000, 10_000]);
 });
 
 test("a fault without a target stays one fault, also for the console, which gives its instances no region", () => {

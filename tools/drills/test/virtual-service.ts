@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { setImmediate as turn } from "node:timers/promises";
+import type { OutsideHosts } from "@azimuth/harness/guard/outside-hosts.ts";
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
 import { nameOf } from "@azimuth/faults/fault-names.ts";
 import { ManualClock } from "@azimuth/foundation/manual-clock.ts";
@@ -53,6 +54,9 @@ export type Handler = (message: HttpMessage) => Promise<number | readonly [numbe
 export type Model = (process: Process) => Handler;
 
 export interface Options {
+  readonly outside?: OutsideHosts;
+  /** The time at which the agent of the containers refuses the claim, with the reason "It has connected." */
+  readonly refusedAtMs?: number;
   /** The latency of a DynamoDB call that no fault affects. */
   readonly callMsAt?: (ms: number) => number;
   readonly stopAt?: number;
@@ -65,6 +69,7 @@ export interface Options {
   readonly isCpuBusy?: boolean;
   /** Whether the load balancer is too busy to accept a request. */
   readonly isBusyAt?: (ms: number) => boolean;
+  readonly mayHaveMissed?: (verdicts: readonly unknown[]) => boolean;
   /** How long a process keeps serving after SIGTERM. */
   readonly exitDelayMs?: number;
 }
@@ -85,7 +90,15 @@ function parse(text: string) {
 
 function createWorld(
   model: Model,
-  { callMsAt = () => 5, isBusyAt = () => false, isCpuBusy = false, losesWrites = false, exitDelayMs = 0 }: Options,
+  {
+    callMsAt = () => 5,
+    isBusyAt = () => false,
+    isCpuBusy = false,
+    losesWrites = false,
+    exitDelayMs = 0,
+    outside,
+    refusedAtMs,
+  }: Options,
 ) {
   const world: World = {
     clock: new ManualClock(),
@@ -136,7 +149,10 @@ function createWorld(
         requests: records.slice(after),
       },
     ],
-    openDeployment: async (own) => deploy(world, own),
+    async openDeployment(own) {
+      if (refusedAtMs !== undefined) clock.after(refusedAtMs, () => own.onLost?.("It has connected."));
+      return { ...deploy(world, own), outside };
+    },
   };
   async function untilEnded<Result>(work: Promise<Result>, onTurn = () => {}): Promise<Result> {
     let isOver = false;
@@ -167,6 +183,7 @@ export async function runVirtualScenarios(text: string, model: Model, names: rea
         drillDeps: { ...deps, startApplication },
         start: (own, drill) => startDrill(own, drill),
         onResult() {},
+        mayHaveMissed: (verdicts) => options.mayHaveMissed?.(verdicts) === true,
         isInterrupted: () => false,
         readFile: (name) => parse(readFileSync(new URL(`../../../drills/all/${name}.yaml`, import.meta.url), "utf8")),
         report: (message) => messages.push(message),

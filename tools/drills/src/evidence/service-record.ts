@@ -31,6 +31,8 @@ export interface ServiceRecord {
   /** Null if the items were not read, as in a drill without a fault. */
   readonly stored: ItemsRecord | null;
   readonly deploymentNotes?: readonly string[] | undefined;
+  /** Present if the refusal of an outside host may have caused a failure. */
+  readonly hasSuspectRefusal?: true;
   readonly overloads: readonly Overload[];
   /** The times in which the drill's process kept requests or calls waiting. Histories of 0.4 lack them. */
   readonly delays?: readonly Overload[];

@@ -17,13 +17,14 @@ import { hasBuiltInLoad } from "../spec/drill.ts";
 import { findMissingEvidence } from "./all/situations.ts";
 import type { DrillVerdict, InjectedFault } from "./drill-verdict.ts";
 import { blameMachine } from "./excuse-overload.ts";
-import { examineTraffic, unexamined, type Examination } from "./examine-traffic.ts";
+import { excuseRefusal } from "./excuse-refusal.ts";
+import { examineTraffic, isNodeName, unexamined, type Examination } from "./examine-traffic.ts";
 import { judgeWithInterference } from "./interference.ts";
 import { checkOperations, operationBehind } from "./judge-operations.ts";
 import { judgePhases } from "./judge-phases.ts";
 import { judgeUsers, type UsersJudgment } from "./judge-users.ts";
 import { measureCalls, type MeasuredCalls } from "./measure-calls.ts";
-import { withMeasures } from "./measure-history.ts";
+import { describeSteadyValues, withMeasures } from "./measure-history.ts";
 import { checkOf, noVerdict, outcomeOf, untestedChecks, type Check } from "./outcome.ts";
 import { checkRules, failuresFor, findProblems } from "./problems/find-problems.ts";
 import { findUntestedFaults } from "./untested.ts";
@@ -52,9 +53,14 @@ function judgeHistory(history: History): DrillVerdict {
   const touched =
     examination === unexamined && assertions.length === 0 ? [] : countAffected(run, measured, { users, examination });
   const faults = describeFaults(run, measured, { users, examination, touched });
-  const decision = decideOutcome(run, { users, examination, touched, assertions, skipReason }, tolerate);
+  const decided = decideOutcome(run, { users, examination, touched, assertions, skipReason }, tolerate);
+  const { problems, ...decision } =
+    users === undefined || decided.outcome !== "failed"
+      ? { ...decided, problems: [] }
+      : run.service?.hasSuspectRefusal
+        ? excuseRefusal(drill, users, results)
+        : { ...decided, problems: findProblems(users, results, found) };
   const overload = describeMachine(run, calls, assertions);
-  const problems = users && decision.outcome === "failed" ? findProblems(users, results, found) : [];
   const missingEvidence = decision.outcome === "none" ? undefined : findMissingEvidence(run, calls);
   // A built-in load has no bug that this tolerance could hide.
   const applied = tolerances.applied.filter(({ name }) => name !== "timestamp" || !hasBuiltInLoad(drill));
@@ -89,6 +95,7 @@ function judgeHistory(history: History): DrillVerdict {
       ...describeRecording(run, measured),
       ...(users?.notes ?? []),
       ...examination.notes,
+      ...describeSteadyValues(run),
       ...applied.map(describeTolerance),
       ...overload,
     ],
@@ -274,12 +281,17 @@ function limitsOf(history: History, lost: readonly Silence[]): readonly string[]
   const { missed, hasDroppedBodies, silent, unserved } = traffic;
   const gaps = traffic.gaps.filter((gap) => !lost.includes(gap));
   const unservedMs = unserved.reduce((sum, { began, ended }) => sum + ended - began, 0);
+  const hasKilledSilently = faults.some(
+    ({ spec, outside, processes }) =>
+      spec.kind === "kill" && spec.silent === true && !outside && processes.some(isNodeName),
+  );
   const limits: readonly (readonly [applies: boolean, note: string])[] = [
     [unserved.length > 0, `No router ran for ${durationText(unservedMs)}: ${counted} counted.`],
     [hasLostConsole, "The console did not respond for a time, so faults from outside may be missing."],
     [missed > 0, `${missed} requests exceeded the recording limit, and were not checked.`],
     [hasDroppedBodies, "The traffic exceeded the memory limit, so some requests were checked without their bodies."],
     [silent.length > 0, `${silent.join(" and ")} did not respond at the end, so the last requests there are missing.`],
+    [hasKilledSilently, "A silent kill keeps the writes that were not synced, so a node's syncing was not tested."],
   ];
   return [...limits.flatMap(([applies, note]) => (applies ? [note] : [])), ...describeGaps(gaps, faults)];
 }

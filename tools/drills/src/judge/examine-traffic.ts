@@ -29,14 +29,23 @@ import { measureMachine } from "../measure/overload.ts";
 import type { Tolerate } from "../measure/tolerances.ts";
 import { runDetectors } from "../rules/detectors/detect-findings.ts";
 import { attributeToUser } from "../rules/detectors/repeated-by-user.ts";
-import { hasBuiltInLoad, isAlarmAssertion, isBound, isCustomAssertion, isUserAssertion } from "../spec/drill.ts";
-import { checkExit, type Evidence } from "./assertions.ts";
+import {
+  hasBuiltInLoad,
+  hasLimit,
+  isAlarmAssertion,
+  isBound,
+  isCustomAssertion,
+  isUserAssertion,
+} from "../spec/drill.ts";
+import { checkAssertion, checkExit, type Evidence } from "./assertions.ts";
+import { confirmAlarms } from "./confirm-alarms.ts";
 import type { BoundEvidence } from "./confirm-bound.ts";
 import type { DrillVerdict } from "./drill-verdict.ts";
 import { describeDroppedOfCalls, judgeCallAssertion } from "./excuse-overload.ts";
 import { findingEvidenceOf } from "./finding-evidence.ts";
 import type { UsersJudgment } from "./judge-users.ts";
 import type { MeasuredCalls } from "./measure-calls.ts";
+import { about, unplacedNoteStart, unsearchedNoteStart } from "./open-checks.ts";
 import { RegionsExamination } from "./regions/examine-regions.ts";
 import { totalOf } from "./user-assertions.ts";
 
@@ -117,7 +126,7 @@ export function examineTraffic(
     ...findingEvidenceOf(watched, traffic, kept),
     tolerate,
   };
-  const { assertions, overload } = judgeAssertions(history, evidence, users);
+  const { assertions, overload, notes } = judgeAssertions(history, evidence, users);
   const ignored = all.length - kept.length;
   for (const finding of all) {
     if (isIgnored(finding, drill.ignore ?? [])) tolerate("ignore-rule", `${finding.type} on ${finding.table}`);
@@ -136,8 +145,7 @@ export function examineTraffic(
     touched,
     untested: [findUncheckedPeriod(calls.filter(reachedRouter), watched, times) ?? [], doubts].flat(),
     notes: [
-      ...unreached,
-      ...undescribed,
+      ...notes.concat(unreached, undescribed),
       ...readBack.gaps,
       ...describeUntracked(segments),
       ...describeOmittedPages(watched),
@@ -157,8 +165,24 @@ function measureExposure(
   const effects = { requests, tables, faults, isGlobal, isScenario, isMeasurement, replicas, usedRouters };
   return {
     touched: faults.map((fault) => countTouched(fault, effects)),
-    unreached: faults.flatMap((fault) => describeUnreached(fault, effects)),
+    unreached: [
+      ...faults.flatMap((fault) => describeUnreached(fault, effects)),
+      ...(requests.some(({ region }) => region !== undefined) ? describeUnplaced(faults) : []),
+    ],
   };
+}
+
+/** With several regions, the name of a node begins with its region. */
+export function isNodeName(name: string): boolean {
+  return /(^|\/)node-\d+$/.test(name);
+}
+
+/** With several regions, the places of the replicas are unknown. A zone or a leader has one in any case. */
+function describeUnplaced(faults: History["faults"]): readonly string[] {
+  const nodes = faults.flatMap(({ spec: { kind, target = "" } }) =>
+    kind !== "node" && isNodeName(target) ? target : [],
+  );
+  return about(nodes, (names) => `${unplacedNoteStart} ${names}; with several regions, target a zone or a leader.`);
 }
 
 /** Checks the guarantees on segments that extend over the gaps of the routers that have returned. */
@@ -201,8 +225,8 @@ function judgeAssertions(
   history: History,
   evidence: Evidence,
   users: UsersJudgment | undefined,
-): Pick<Examination, "assertions" | "overload"> {
-  const { drill, log, faults, audit, application, alarms = [], untestedActions = [], overloads, stalls } = history;
+): Pick<Examination, "assertions" | "overload" | "notes"> {
+  const { drill, log, faults, audit, application, untestedActions = [], overloads, stalls } = history;
   const { times } = evidence;
   const assertions: AssertionResult[] =
     application === null ? [] : [checkExit(application, drill.mayExit === true, times)];
@@ -215,7 +239,8 @@ function judgeAssertions(
     assertions.push({ ...judged.result, ...(isCustom && { isCustom }) });
     if (judged.dropped !== undefined) dropped.push(judged.dropped);
   }
-  assertions.push(...alarms, ...untestedActions);
+  const implied = judgeUnlimitedFindings(drill, evidence);
+  assertions.push(...implied.assertions, ...confirmAlarms(history), ...untestedActions);
   if (audit !== undefined) {
     const name = audit.name ?? `the invariants of the ${drill.load?.name} load hold`;
     const examined = audit.checkedKeys
@@ -224,7 +249,22 @@ function judgeAssertions(
     const { isUntested, passed, message } = audit;
     assertions.push(isUntested ? untested(name, message) : resultOf(name, passed, message, examined));
   }
-  return { assertions, overload: describeDroppedOfCalls(dropped, machine) };
+  return { assertions, overload: describeDroppedOfCalls(dropped, machine), notes: implied.notes };
+}
+
+/** A finding fails a drill that has no limit for them. Nobody asked for that check, so its lack is only a gap. */
+function judgeUnlimitedFindings(
+  drill: History["drill"],
+  evidence: Evidence,
+): Pick<Examination, "assertions" | "notes"> {
+  if (hasLimit(drill.assertions, "findings")) return { assertions: [], notes: [] };
+  const checked = checkAssertion({ kind: "findings", max: 0 }, evidence);
+  const isOpen = checked.result === "untested" && (evidence.analysed > 0 || evidence.missingAnalysis !== undefined);
+  return {
+    // The findings of a service's routes have an assertion of their own.
+    assertions: evidence.findings.length > 0 ? [checked] : [],
+    notes: isOpen ? [`${unsearchedNoteStart} ${checked.actual}.`] : [],
+  };
 }
 
 function describeUntracked(segments: readonly Traffic[]): readonly string[] {

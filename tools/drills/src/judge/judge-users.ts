@@ -26,7 +26,7 @@ import { listRouteEvidence } from "../measure/users/route-evidence.ts";
 import type { UsersSummary } from "../measure/users/users-summary.ts";
 import type { DiagnosedSymptom } from "../rules/rule.ts";
 import { isUserAssertion, type Drill } from "../spec/drill.ts";
-import { beforeFaultMs, slowMs } from "../spec/thresholds.ts";
+import { beforeFaultMs, outsideExitMsMax, slowMs } from "../spec/thresholds.ts";
 import { checkRoutes } from "./check-routes.ts";
 import { describeDropped, judgeAssertion } from "./excuse-overload.ts";
 import { fixedEndpointText } from "./fixed-endpoint.ts";
@@ -160,10 +160,25 @@ function listCheckedInstances({ drill: { service }, record }: UsersInput): reado
 }
 
 /** Returns the drill's assertions about users that the records can decide. */
-function selectAssertions({ drill, record }: UsersInput) {
-  const assertions = drill.assertions.filter(isUserAssertion);
+function selectAssertions(input: UsersInput) {
+  const { drill, record } = input;
+  const isImplied = drill.assertions.every(({ kind }) => kind !== "crashes") && hasOwnCrash(input);
+  const assertions = [...drill.assertions, ...(isImplied ? [noCrashes] : [])].filter(isUserAssertion);
   // Nothing is known about the processes of a service that was already running.
   return assertions.filter(({ kind }) => kind !== "crashes" || !drill.isScenario || record.instances.length > 0);
+}
+
+const noCrashes = { kind: "crashes", max: 0 } as const;
+
+/** The command of a step may end an instance on purpose, and so may the user while containers are observed. */
+function hasOwnCrash({ drill, record: { instances, periods }, faults }: UsersInput): boolean {
+  const isObserved = drill.steps.length === 0 && drill.service?.compose !== undefined;
+  return periods.some(({ instance, state, began }) => {
+    if (state !== "crashed" || !instances.some(({ name, crashes }) => name === instance && crashes > 0)) return false;
+    const active = faults.filter((fault) => began >= fault.began && began <= fault.until + outsideExitMsMax);
+    if (active.some(({ spec }) => spec.kind === "command")) return false;
+    return !isObserved || active.some(({ outside }) => outside === undefined);
+  });
 }
 
 function hasEvidenceOfLosses({ losses }: UsersSummary): boolean {

@@ -45,12 +45,19 @@ export function measureCalls(run: History, tolerate: Tolerate) {
     assertsRecovery ? tolerate : undefined,
   );
   const routers = [...layout.routers, ...lost.flatMap(({ router }) => router ?? [])];
-  const countsItself = (client: string): boolean =>
-    drill.load !== undefined && drill.load.script === undefined && client.includes("azimuth-drill ");
+  const isLoadBuiltIn = drill.load !== undefined && drill.load.script === undefined;
+  const countsItself = (client: string): boolean => isLoadBuiltIn && client.includes("azimuth-drill ");
   const unrecorded = {
     ...lostWithRouters(run, lost, calls),
     hasHiddenLoss: traffic.silent.length > 0 && measured.trafficLosses.length > 0,
-    unseen: findUnseenFailures(calls, run.faults, { routers, countsItself }),
+    unseen: findUnseenFailures(calls, run.faults, {
+      routers,
+      // Other clients of the cluster are not part of a drill that has only a built-in load.
+      usedRouters: isLoadBuiltIn && !run.application && !run.service ? [] : traffic.usedRouters,
+      gaps: [...traffic.gaps, ...traffic.openGaps],
+      relayed: run.service?.calls,
+      countsItself,
+    }),
     undecided: pooled.length - decided.length,
     wasEndpointDown: endpointOutages.length > 0 && unanswered.length === 0,
   };

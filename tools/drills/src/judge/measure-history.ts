@@ -5,6 +5,7 @@ import { findDoubt } from "@azimuth/runs/measures/bound-doubts.ts";
 import { checkBound } from "@azimuth/runs/measures/bounds.ts";
 import { keyEffectsOf } from "@azimuth/runs/measures/delayed-keys.ts";
 import { measureRecord, type Measured } from "@azimuth/runs/measures/measure-record.ts";
+import { steadyValueNotes } from "@azimuth/runs/measures/script-measures.ts";
 import {
   isRegularRejection,
   requestKindOf,
@@ -48,6 +49,13 @@ export function withMeasures(
       confirmBound(bound, checkBound(bound, measured, findDoubt(bound, record, ofCalls)), { ...evidence, ofCalls }),
     );
   return { ...measured, assertions: [...assertions, ...bounds] };
+}
+
+/** Returns the notes about a script's values that its assertions leave out. */
+export function describeSteadyValues(history: History): readonly string[] {
+  if (history.observed?.values === undefined) return [];
+  const asserted = history.drill.assertions.filter(isBound).map(({ measure }) => measure);
+  return steadyValueNotes(asserted, recordOf(history, []));
 }
 
 function recordOf({ drill, times, faults, observed }: History, calls: readonly Call[]): RunRecord {

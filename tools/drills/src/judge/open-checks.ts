@@ -1,8 +1,12 @@
 // Names what drills began to check and could not decide. None of it is evidence against the application, so it leaves
 // the outcome as it is, but the last line of a pass mentions it.
 import { listText } from "@azimuth/foundation/text/words.ts";
+import { unexplainedWaits } from "../measure/resilience/unanswered-requests.ts";
+import { emptyActionNoteEnd, skippedByUser } from "../spec/drill.ts";
 import type { DrillVerdict } from "./drill-verdict.ts";
 
+export const unsearchedNoteStart = "A finding may have been missed:";
+export const unplacedNoteStart = "The drill cannot tell whether a request needed";
 const namesShown = 5;
 
 /** Returns a sentence for each kind of open check in any of the verdicts. */
@@ -43,15 +47,35 @@ export function describeOpenChecks(verdicts: readonly DrillVerdict[]): readonly 
       unknown.map(({ name }) => name),
       (names) => `The check could not decide whether ${names}.`,
     ),
+    ...new Set(
+      verdicts
+        .flatMap(({ notes }) => notes)
+        .filter((note) => note.startsWith(unsearchedNoteStart) || note.startsWith(unplacedNoteStart)),
+    ),
   ];
 }
 
-/** Returns a sentence if instances have crashed in a drill that has no assertion about that. */
-export function describeUnlimitedCrashes({ users, drill }: DrillVerdict): readonly string[] {
+/** Returns a sentence if a drill has passed although instances exited, because the user may have ended them. */
+export function describeUnlimitedCrashes({ users, drill, outcome }: DrillVerdict): readonly string[] {
   const crashed = users?.zones.filter(({ crashes }) => crashes > 0).map(({ name }) => name) ?? [];
-  return drill.assertions.some(({ kind }) => kind === "crashes")
+  return outcome !== "passed" || drill.assertions.some(({ kind }) => kind === "crashes")
     ? []
-    : about(crashed, (names) => `${names} crashed, which fails a drill only with the assertion \`crashes: 0\`.`);
+    : about(
+        crashed,
+        (names) => `${names} exited, possibly by a command, which fails a drill only with \`crashes: 0\`.`,
+      );
+}
+
+/** Returns a sentence for each way in which the run of a template has tested less than AWS would. */
+export function describeTemplateGaps({ drill: { template }, resilience, notes }: DrillVerdict): readonly string[] {
+  if (template === undefined) return [];
+  const skipped = template.skipped.filter(({ reason }) => reason !== skippedByUser).map(({ name }) => name);
+  const isCutShort = (template.timeScale ?? 1) < 1 && unexplainedWaits(resilience) !== null;
+  return [
+    ...about(skipped, (names) => `The drill did not run ${names}.`),
+    ...notes.filter((note) => note.endsWith(emptyActionNoteEnd)),
+    ...(isCutShort ? ["A shortened fault ended before the client gave up; --time-scale 1 gives its full time."] : []),
+  ];
 }
 
 /** Returns a sentence for the routes that worked in none of the verdicts. */

@@ -64,16 +64,34 @@ export function findUntestedStart(evidence: StartEvidence): string | undefined {
     const service = serviceNameOf(instance);
     const own = requests.filter((each) => each.instance !== null && serviceNameOf(each.instance) === service);
     // A worker may serve HTTP only for its health check.
-    if (own.length === 0) continue;
-    if (outcome === "waited" && readyAt(record, replacement) - ended > durationOf(replacement)) {
-      return `${instance} may not have called ${dependency} before it returned`;
-    }
+    const isWorker = own.length === 0;
+    const isLate = isWorker
+      ? (firstUseOf(record, replacement) ?? 0) >= ended
+      : readyAt(record, replacement) - ended > durationOf(replacement);
+    if (outcome === "waited" && isLate) return `${instance} may not have called ${dependency} before it returned`;
+    if (isWorker) continue;
     if (outcome !== "ready" && need.kind === "unknown") return `no request shows whether ${dependency} is needed`;
     if (!own.some((each) => each.instance === instance && each.began >= ended && each.failure === null)) {
       return `${instance} served no request after its start`;
     }
   }
   return undefined;
+}
+
+/** Returns when the instance first called the dependency, or connected to it. */
+export function firstUseOf(
+  { calls, serviceCalls = [], periods }: Pick<ServiceRecord, "calls" | "serviceCalls" | "periods">,
+  { instance, dependency }: Pick<Replacement, "instance" | "dependency">,
+): number | undefined {
+  const first =
+    dependency === undefined
+      ? calls.find((call) => call.instance === instance)
+      : (serviceCalls.find(({ caller, name }) => caller === instance && name === dependency) ??
+        periods.find(
+          (each) =>
+            each.instance === instance && each.state === "connected" && serviceNameOf(each.peer ?? "") === dependency,
+        ));
+  return first?.began;
 }
 
 /** Returns the record in which the exits of a start during an outage do not count as crashes. */

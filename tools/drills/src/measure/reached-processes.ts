@@ -32,8 +32,8 @@ export function reachTestOf(
     return (id) => own.has(id) || !known.has(id);
   };
   const hasPartition = reachedOf(({ partition }) => partition);
-  const hasTable = reachedOf(({ table }) => table?.replace(/\/.*/s, ""));
-  const indexed = new Set(held.flatMap(({ table }) => (table?.includes("/") ? table.replace(/\/.*/s, "") : [])));
+  const hasTable = reachedOf(({ table }) => table && baseTableOf(table));
+  const indexed = new Set(held.flatMap(({ table }) => (table?.includes("/") ? baseTableOf(table) : [])));
   const hasLedger = held.some(({ table }) => table === ledgerTableName);
   return ({ operation, tables, partitions, region, input = "" }) => {
     // The status has the partitions of only one region.
@@ -44,4 +44,9 @@ export function reachTestOf(
     if (kind === "write" && hasLedger && operation.includes("Transact")) return true;
     return partitions?.some(({ partition }) => hasPartition(partition)) ?? tables.some(hasTable);
   };
+}
+
+/** The partitions of an index have the name TABLE/INDEX. */
+function baseTableOf(name: string): string {
+  return name.replace(/\/.*/s, "");
 }

@@ -3,7 +3,7 @@
 
 const descriptionByName = {
   "ignore-rule": "the drill's rules ignored a finding",
-  timestamp: "an overwritten or repeated number of a billion or more was taken for a timestamp",
+  timestamp: "an overwritten or repeated number near the present time was taken for a timestamp",
   "routine-change": "a change was repeated after a failed condition, but the application also repeats it otherwise",
   "end-of-traffic": "the traffic ended before unprocessed items or a further page were due",
   "inferred-retry": "a request without an invocation id was taken for the retry of an identical one that had failed",

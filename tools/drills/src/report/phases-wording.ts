@@ -12,12 +12,16 @@ export interface PhaseTable {
 }
 
 const stepsNamedMax = 3;
+/** The heal after the last step usually takes less. */
+const lateMsMax = 2_000;
 
 /** Returns a table of `rowsMax` phases at most. It has no rows if the users' table has the same ones. */
 export function phaseTable(verdict: DrillVerdict, rowsMax: number): PhaseTable {
   const { phases = [], times } = verdict;
   const noun = nounOf(verdict);
   const shown = selectPhases(verdict, rowsMax);
+  const last = phases.at(-1);
+  const lateMs = last?.stepsBegun.length === 0 && times.faultsEnded < times.ended ? times.faultsEnded - last.began : 0;
   const rows = shown.map((phase) => ({
     cells: [
       exactSecondsText(phase.began - times.began, 1),
@@ -30,6 +34,9 @@ export function phaseTable(verdict: DrillVerdict, rowsMax: number): PhaseTable {
   }));
   const notes = [
     ...(shown.some(({ failed }) => failed > 0) ? [`The latency is that of the ${noun} that succeeded.`] : []),
+    ...(lateMs > lateMsMax
+      ? [`The first ${exactSecondsText(lateMs, 1)} of the last phase count as "during", while the faults were healed.`]
+      : []),
     ...omissionText(phases, shown),
   ];
   return { columns: ["from", noun, "failed", "available", "mean", "p50", "p99"], rows, notes };

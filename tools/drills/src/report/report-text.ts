@@ -5,7 +5,13 @@ import { lastLines } from "@azimuth/harness/programs/program.ts";
 import { alignedRows } from "@azimuth/harness/report/columns.ts";
 import { painter } from "@azimuth/harness/report/terminal-colours.ts";
 import type { DrillVerdict } from "../judge/drill-verdict.ts";
-import { about, describeOpenChecks, describeRefusedRoutes, describeUnlimitedCrashes } from "../judge/open-checks.ts";
+import {
+  about,
+  describeOpenChecks,
+  describeRefusedRoutes,
+  describeTemplateGaps,
+  describeUnlimitedCrashes,
+} from "../judge/open-checks.ts";
 import type { Latency } from "../measure/calls/call-stats.ts";
 import type { Finding } from "../measure/findings/finding.ts";
 import { groupFindings } from "../measure/findings/group-findings.ts";
@@ -119,6 +125,7 @@ function gapsText(verdict: DrillVerdict): string {
     ...about(open, (names) => `The results of ${names} were not checked.`),
     ...describeOpenChecks([verdict]),
     ...describeUnlimitedCrashes(verdict),
+    ...describeTemplateGaps(verdict),
   ];
   return gaps.length === 0 ? "" : `, with gaps. ${gaps.join(" ")}`;
 }

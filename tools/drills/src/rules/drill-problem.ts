@@ -12,6 +12,8 @@ export interface DrillProblem extends Omit<Problem, "check" | "isAccepted"> {
   readonly effect: string;
   /** Whether it also occurred where no fault had a part in it. */
   readonly needsNoFault: boolean;
+  /** Sentences that call its cause probable, if only timed scenarios have inferred it. */
+  readonly doubt?: string | undefined;
   /** The number of requests or calls that showed it, and their routes as far as those are known. */
   readonly count: number;
   readonly routes: readonly string[];

@@ -41,7 +41,7 @@ export interface Rule extends Checks, Explanations {
   readonly line?: LineToChange;
   /** Set if it takes seconds to show, so that `calls` confirms it once for all calls. */
   readonly isSlowToShow?: true;
-  /** Set if its cause is a setting of a client that all routes use, so that accepting it covers them all. */
+  /** Set if its cause is a setting of a client that all routes use, so that accepting it covers all their calls. */
   readonly isOfClient?: true;
   /** Set if it shows only after the traffic, when the machine's delay is no longer measured. */
   readonly showsAfterTraffic?: true;
@@ -89,6 +89,8 @@ export interface Advice {
   readonly dependency?: string | undefined;
   /** What the rule has seen besides the symptom, as sentences. */
   readonly detail?: string | undefined;
+  /** Set if the cause is only inferred, although it is a fallback or explains an assertion. */
+  readonly isProbable?: true;
   readonly fix: string;
   /** Set if a response has only shown the lag of a global index. */
   readonly isLag?: boolean;
@@ -110,7 +112,8 @@ export interface FailureDiagnosis extends Diagnosis {
   readonly requests?: readonly UserRequest[];
 }
 
-export interface Occurrence extends Diagnosis, Partial<Pick<DrillProblem, "count" | "routes" | "needsNoFault">> {
+export interface Occurrence
+  extends Diagnosis, Partial<Pick<DrillProblem, "count" | "routes" | "needsNoFault" | "doubt">> {
   /** What happened, as a sentence. */
   readonly message: string;
   /** A request that shows it, and one that does not. */

@@ -84,6 +84,8 @@ export interface Drill {
     readonly differences?: readonly string[];
     /** Whether a step whose target matches nothing is left out. Otherwise the drill has no verdict. */
     readonly skipsEmptyTargets: boolean;
+    /** The factor by which its times were multiplied. */
+    readonly timeScale?: number;
   };
 }
 
@@ -103,6 +105,9 @@ export interface SkippedAction {
   /** A clause, such as "its scope is s3". */
   readonly reason: string;
 }
+
+export const skippedByUser = "--skip names it";
+export const emptyActionNoteEnd = "was not run, because the cluster has none of its targets.";
 
 /** A command of the user's that causes a fault, such as the drain of a Kubernetes node. */
 export interface CommandFault {
@@ -261,6 +266,22 @@ export function isMeasured(drill: Drill): boolean {
 export function isBound(assertion: Assertion): assertion is Bound {
   return assertion.kind === "measure";
 }
+
+/** Whether the drill gives its own limit for this kind of assertion, by name or by a bound on the measure. */
+export function hasLimit(assertions: readonly Assertion[], kind: Assertion["kind"]): boolean {
+  return assertions.some((each) =>
+    isBound(each)
+      ? each.measure === measureByKind[kind]
+      : each.kind === kind && !(isUserAssertion(each) && each.route !== undefined),
+  );
+}
+
+const measureByKind: Partial<Record<Assertion["kind"], MeasureName>> = {
+  findings: "findings",
+  userErrors: "userFailedPercent",
+  userOutage: "userOutageMs",
+  userRecovery: "userRecoveryMs",
+};
 
 /** Whether the assertion is a check that the user has written, and not a limit on a measurement. */
 export function isCustomAssertion({ kind }: Assertion): boolean {

@@ -29,13 +29,24 @@ import {
   routeNamesOf,
   userRequestsMax,
   type ServiceSpec,
+  type TrafficSpec,
 } from "@azimuth/zonal-service/spec.ts";
-import { isInstanceFault, isUserAssertion, lastEndMs, type Assertion, type Drill, type DrillStep } from "./drill.ts";
+import {
+  hasLimit,
+  isInstanceFault,
+  isUserAssertion,
+  lastEndMs,
+  type Assertion,
+  type Drill,
+  type DrillStep,
+} from "./drill.ts";
 import { isClusterName } from "./file/services-fields.ts";
 
 /** The defaults leave room for the load balancer, which needs up to three seconds to remove a dead instance. */
 const outageMsDefault = 5_000;
 const recoveryMsDefault = 10_000;
+/** How often users repeat a failed request, where the drill needs that and the traffic does not say. */
+export const retriesDefault = 2;
 const zoneOrInstance = /(^|[/@])(az|instance)-(\d+)$/;
 
 /** Returns the drill with the assertions that apply to it. */
@@ -50,14 +61,32 @@ export function withServiceAssertions({ serviceAssertions, ...given }: Drill): D
     serviceAssertions?.map((each): Assertion =>
       each.kind === "lost" && !verifies ? { ...each, isOptional: true } : allowingFor(failoverMs, each),
     ) ?? drill.assertions;
-  const concernsUsers = chosen.some(
-    (each) => isUserAssertion(each) && each.kind !== "lost" && each.route === undefined,
-  );
   const lacksLost = verifies && chosen.every((each) => each.kind !== "lost" || each.route !== undefined);
   const lost: readonly Assertion[] = lacksLost ? [{ kind: "lost", requestsMax: 0 }] : [];
-  const defaults = concernsUsers ? [] : defaultAssertions(drill).map((each) => allowingFor(failoverMs, each));
-  const recoveryMs = drill.recoveryMs + (concernsUsers && serviceAssertions === undefined ? 0 : failoverMs);
-  return { ...drill, recoveryMs, assertions: [...defaults, ...lost, ...chosen] };
+  // The file of a scenario states all its requirements.
+  const defaults = (drill.isScenario ? [] : defaultAssertions(drill))
+    .filter(({ kind }) => !hasLimit(chosen, kind))
+    .map((each) => allowingFor(failoverMs, each));
+  const isOwnRecovery = serviceAssertions === undefined && hasLimit(chosen, "userRecovery");
+  return {
+    ...drill,
+    ...(drill.traffic && { traffic: withUsersFor(steps, drill.traffic) }),
+    recoveryMs: drill.recoveryMs + (isOwnRecovery ? 0 : failoverMs),
+    assertions: [...defaults, ...lost, ...chosen],
+  };
+}
+
+/** Only users who repeat a request show what a lost response does, and only those who read it back see a stale read. */
+function withUsersFor(steps: readonly DrillStep[], traffic: TrafficSpec): TrafficSpec {
+  if (!isGenerated(traffic)) return traffic;
+  const losesResponses = steps.some(({ fault }) => fault.kind === "responses" && fault.effect === "lost");
+  const hasStaleReads = steps.some(({ fault: { kind } }) => kind === "stale-reads" || kind === "index-lag");
+  const readsBack = hasStaleReads && hasVerification({ traffic });
+  return {
+    ...traffic,
+    ...(losesResponses && { retries: traffic.retries ?? retriesDefault }),
+    ...(readsBack && { readAfterWritePercent: traffic.readAfterWritePercent ?? 100 }),
+  };
 }
 
 /** Extends an assertion that the user has not written by the time that a dependency needs for its failover. */

@@ -26,6 +26,7 @@ export function scaleTime(drill: Drill, factor: number): Drill {
       atMs: step.atMs === undefined ? undefined : scale(step.atMs),
       fault: scaleFault(step.fault),
     })),
+    ...(drill.template && { template: { ...drill.template, timeScale: factor } }),
     assertions: drill.assertions.map(scaleAssertion),
     ...(drill.serviceAssertions && { serviceAssertions: drill.serviceAssertions.map(scaleAssertion) }),
   };

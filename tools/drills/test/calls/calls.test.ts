@@ -6,13 +6,13 @@ import { allJunit } from "../../src/report/all/all-reports.ts";
 import { summaryText } from "../../src/report/all/all-text.ts";
 import { limitsOf, stateOf } from "../../src/report/all/all-wording.ts";
 import { runCallsScenario } from "../../src/run/all/calls-scenario.ts";
-import { coverageOf, coverageText } from "../../src/judge/all/coverage.ts";
+import { coverageOf, coverageText, passText } from "../../src/judge/all/coverage.ts";
 import { judgeRecheck, scenariosToRecheck } from "../../src/judge/all/recheck.ts";
 import { scenarios } from "../../src/spec/scenarios.ts";
 import { findMissingCall } from "../../src/judge/all/situations.ts";
 import { allOf } from "../all-result.ts";
-import { get, hidesError, post, put, read, samples } from "./sample-services.ts";
-import { drillWith, simulateCalls, type SimulatedService } from "./simulated-service.ts";
+import { get, hidesError, increment, post, put, read, samples, write } from "./sample-services.ts";
+import { drillWith, simulateCalls, type Instance, type SimulatedService } from "./simulated-service.ts";
 
 const runScenario = (service: SimulatedService, isAccepted = () => false, drill = drillWith()) =>
   runCallsScenario(drill, { skipped: undefined, isAccepted, run: () => simulateCalls(service) });
@@ -334,7 +334,7 @@ test("a service whose faults all had unclear results is not said to make no call
   assert.equal(untested, "no fault had a clear result");
 });
 
-test("a dead server under a running command is a warning if all routes were checked, and otherwise part of the reason", async () => {
+test("a dead server under a running command leaves no verdict, also if all routes were checked", async () => {
   const advice =
     /instance-1 kept running, but its health check failed for 9 s: it refused .* directly\. Its last output:\nError: ended$/;
   const checked = await simulateCalls({
@@ -345,8 +345,7 @@ test("a dead server under a running command is a warning if all routes were chec
         ({ status }) => (status === 400 && own.endServer(), [503]),
       ),
   });
-  assert.equal(checked.gap, undefined);
-  assert.match(checked.warnings.join(), advice);
+  assert.match(checked.gap?.message ?? "", advice);
   const unchecked = await simulateCalls({ traffic: read, serve: async (own) => (own.endServer(), [500]) });
   assert.deepEqual(unchecked.warnings, []);
   assert.match(unchecked.gap?.message ?? "", advice);
@@ -363,4 +362,79 @@ test("twenty more routes remove no problem, and change no key", async () => {
     ).problems.map(({ key }) => key);
   const [few, many] = [await keysWith(1), await keysWith(11)];
   assert.deepEqual([few.length, many.length, few.filter((key) => !many.includes(key))], [2, 22, []]);
+});
+
+test("the calls that get no fault, and a retry that the SDK did not send, are named", async () => {
+  const untriedOf = async (service: SimulatedService) => limitsOf(allOf([await runScenario(service)])).join("\n");
+  const looping = (count: (own: Instance) => number): SimulatedService => ({
+    traffic: read,
+    async serve(own) {
+      for (let left = count(own); left > 0; left--) await get(own, own.newId());
+      return [200];
+    },
+  });
+  const omission = /did not check each GetItem on items of GET /;
+  assert.doesNotMatch(await untriedOf(looping(() => 3)), /did not check/);
+  assert.match(await untriedOf(looping(() => 4)), omission);
+  assert.match(await untriedOf(looping(({ memory }) => 1 + ((memory["n"] = (memory["n"] ?? 0) + 1) % 2))), omission);
+  const writing: SimulatedService = { traffic: write, serve: (own, { id }) => put(own, id).then(() => [200]) };
+  assert.match(await untriedOf({ ...writing, sdk: { attempts: 1 } }), /did not check a retry in PUT /);
+  assert.match(await untriedOf(writing), /^The scenario `calls` assumes that a user repeats a failed request/);
+});
+
+test("a form that gets a page and writes nothing is a gap, unless the traffic says what a success is", async () => {
+  const endOf = async (more: string) =>
+    passText([
+      await runScenario({
+        traffic: `requests: [{ send: POST /a, form: { name: tea }${more} }]`,
+        serve: async (own) => (await get(own, "list"), [200, "<p>tea</p>"]),
+      }),
+    ]);
+  assert.deepEqual([await endOf(""), await endOf(", contains: tea")], ["passed, with gaps", "passed"]);
+});
+
+test("a pass names what the scenario never tries", async () => {
+  assert.match(
+    limitsOf(allOf([await runScenario(correct)])).join("\n"),
+    /^The scenario `calls` never tries two faults/m,
+  );
+});
+
+test("a late write is only a warning if the route has waited for another write of the request's values", async () => {
+  let turns = 0;
+  const resultWith = (storesOrder: boolean) =>
+    simulateCalls({
+      traffic: "requests: [POST /a]",
+      async serve(own) {
+        const id = own.newId();
+        // No call is usual, because the route alternates between two.
+        const isOdd = ++turns % 2 === 1;
+        const pk = storesOrder ? id : own.newId();
+        await (isOdd ? put(own, pk) : own.db("UpdateItem", increment(pk)));
+        void own
+          .sleep(500)
+          .then(() => put(own, own.newId(), { of: { S: id } }))
+          .catch(() => {});
+        return [200, { id }];
+      },
+    });
+  const [audited, lost] = [await resultWith(true), await resultWith(false)];
+  assert.deepEqual([audited.problems, lost.problems.map(({ kind }) => kind)], [[], ["early-acknowledgement"]]);
+  assert.match(
+    audited.warnings.join(),
+    /POST \/a got HTTP 200 after one write of its values, but before its PutItem on items/,
+  );
+});
+
+test("a response that is too deep or too long to be compared whole is a gap", async () => {
+  const gapsOf = async (body: unknown) =>
+    coverageOf([
+      await runScenario({ traffic: read, serve: async (own) => (await get(own, "list"), [200, body]) }),
+    ]).gaps.join();
+  const nested = (depth: number): unknown => (depth === 0 ? 1 : { a: nested(depth - 1) });
+  const listOf = (length: number, element: unknown = 1) => Array.from({ length }, () => element);
+  for (const body of [nested(9), listOf(1_001), listOf(2, listOf(501))]) {
+    assert.match(await gapsOf(body), /^The scenario `calls` compared only a part of the responses of GET \/a/);
+  }
+  assert.equal(await gapsOf({ deep: nested(7), long: listOf(1_000) }), "");
 });

@@ -52,7 +52,7 @@ for (const [success, failure, quote] of [
 }
 
 test("such a response passes if its hidden error has been accepted", async () => {
-  const entries = (await writeWith({}, {})).problems.map(scopeOf);
+  const entries = (await writeWith({}, {})).problems.map((problem) => scopeOf(problem, []));
   const result = resultOfCalls(await writeWith({}, { a: 1 }), {
     isInCompose: false,
     isAccepted: (problem) => isCovered(problem, entries),

@@ -240,7 +240,23 @@ test("the lag of an index fails the run in its own words, and one line stands fo
   );
   assert.match(
     summaryText(all, { colour: false }, { hasReport: true }),
-    /^\nThe report lists 1 gap or assumption\.\n\n1 problem\n\n1 {2}A response shows the lag of a global index.*all: FAILED/s,
+    /^\nThe report lists 3 gaps and assumptions\.\n\n1 problem\n\n1 {2}A response shows the lag of a global index.*all: FAILED/s,
   );
   assert.match(allHtml(all), /class="problem lag".*>index lag<.*No fault reached a route/s);
+});
+
+test("an accepted hang covers the routes of its run, and none that is added later", async () => {
+  const waits = (routes: string) =>
+    simulateCalls({
+      traffic: `requests: [${routes}]`,
+      sdk: { timeoutMs: 60_000 },
+      serve: (own, { route }) => get(at(own, `${route}:7`), route).then(ok),
+    });
+  const [earlier, later] = [await waits("GET /a"), await waits("GET /a, GET /b")];
+  const { kind, scopes, check, key } = listed(earlier).problems[0]!;
+  assert.deepEqual(
+    [kind, listed(earlier, scopes).outcome, listed(later, scopes).outcome],
+    ["hang", "passed", "failed"],
+  );
+  assert.ok(check.endsWith(`--recheck ${key}`), "the command names no number, which the next run may reuse");
 });

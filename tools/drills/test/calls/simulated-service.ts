@@ -2,6 +2,7 @@
 // function with a small SDK. Its calls have no stacks by default, like those of a container.
 import assert from "node:assert/strict";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
+import type { OutsideHosts } from "@azimuth/harness/guard/outside-hosts.ts";
 import type { Reply } from "@azimuth/harness/http-messages.ts";
 import { Ending } from "@azimuth/harness/sleep.ts";
 import { ProcessClock } from "@azimuth/simulation/world/virtual-time.ts";
@@ -57,6 +58,7 @@ export interface SimulatedService extends CallsOptions {
   };
   /** The time that a starved machine adds to each response. */
   readonly lagMs?: number;
+  readonly outside?: OutsideHosts;
   /** The zones of the database, by default three. The service has three instances in any case. */
   readonly zones?: number;
   /** Is told of each response of a router to an instance, and of what the SDK made of each attempt. */
@@ -101,8 +103,10 @@ export async function recordCalls(service: SimulatedService) {
       region: "us-east-1",
       credentials: { accessKeyId: "a", secretAccessKey: "b" },
     },
-    openDeployment: async (request: DeploymentRequest) =>
-      deploy(world, service, request, () => Buffer.from(random.bytes(12)).toString("hex")),
+    openDeployment: async (request: DeploymentRequest) => ({
+      ...deploy(world, service, request, () => Buffer.from(random.bytes(12)).toString("hex")),
+      outside: service.outside,
+    }),
   } as Partial<DrillDeps> as DrillDeps;
   const drill = drillWith(service);
   const result = send(world, "CreateTable", {

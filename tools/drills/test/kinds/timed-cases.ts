@@ -223,7 +223,7 @@ export const timedCases: Readonly<Record<string, Case>> = {
     ),
 
   "early-health": (isFixed) =>
-    drill(service(reading) + lostZone + "assertions: [user recovery: 3s]", ({ call, now }) => {
+    drill(service(reading) + lostZone + "assertions: [user outage: 30s, user recovery: 3s]", ({ call, now }) => {
       const readyAt = now() > 5_000 ? now() + 8_000 : 0;
       return async ({ path }) => {
         const isReady = now() >= readyAt;

@@ -129,6 +129,14 @@ export interface CheckedRoute {
   readonly calls: number;
   /** Present if it is ignored, only ever got a redirect that it does not expect, or reads without a call. */
   readonly exception?: "ignored" | "redirected" | "no calls";
+  /** Present if it posts a form that always got a page with status 200, and wrote nothing. */
+  readonly mayBeRejected?: true;
+  /** The calls that got no fault, because a loop makes them late or because only some requests make them. */
+  readonly omitted?: readonly string[];
+  /** Present if its SDK did not retry a write whose response was lost. */
+  readonly lacksRetry?: true;
+  /** Present if its responses are too deep, or their lists too long, to be compared whole. */
+  readonly isPartial?: true;
   /** Whether it writes, before or after its response. */
   readonly writes: boolean;
   readonly hasComparedResponses: boolean;

@@ -18,6 +18,8 @@ export interface Step {
   readonly hasExpectedStatus: boolean;
   /** Whether the traffic states with `contains` what a success is. Histories up to 0.6 lack it. */
   readonly hasExpectedContent?: boolean | undefined;
+  /** Whether it posts a form, and nothing in the traffic tells an accepted one from a rejected one. */
+  readonly isUncheckedForm?: boolean;
   /** Whether it is a step of a journey, whose user keeps values and cookies for the next. */
   readonly isInJourney: boolean;
   /** The instances that can get it. */

@@ -9,7 +9,7 @@ import type { CallsResult } from "../calls/calls-result.ts";
 import type { DrillVerdict } from "../drill-verdict.ts";
 import { mergeByKey } from "../problems/merge-problems.ts";
 
-export type RepeatReason = "overload" | "start" | "timing" | "relapse";
+export type RepeatReason = "overload" | "start" | "timing" | "relapse" | "rarity";
 
 export interface Attempt {
   readonly verdict: DrillVerdict;

@@ -68,6 +68,17 @@ export function coverageOf(results: readonly Counted[]): Coverage {
       ...describeRefusedRoutes(verdicts),
       ...about(missed, (names) => `No fault met a request to ${names}.`),
       ...about(redirected, refusedText),
+      ...about(
+        counted.flatMap(({ route, mayBeRejected }) => (mayBeRejected ? route : [])),
+        (names) =>
+          `The form of ${names} got status 200 and wrote nothing, so the service may have rejected it. ` +
+          "Give the request `redirect` or `contains`.",
+      ),
+      ...about(
+        counted.flatMap(({ route, isPartial }) => (isPartial ? route : [])),
+        (names) =>
+          `The scenario \`calls\` compared only a part of the responses of ${names}: they are too deep or too long.`,
+      ),
       ...describeOpenChecks(verdicts),
       ...describeLowRate({ scenarios: results }),
     ],
@@ -82,12 +93,12 @@ export function checkedByCalls(results: readonly Counted[]): readonly string[] {
     .map(({ route }) => route);
 }
 
-/** Returns the reason if the run says nothing about the service. */
+/** Returns the reason if the run says too little about the service. */
 export function findCoverageGap({ exposed, routes, checked }: Coverage): string | undefined {
   if (exposed < checkedShareMin * routes) return `Only ${exposed} of ${routes} routes worked and met a fault.`;
-  return routes > 0 && checked.length === 0
-    ? "The results of no route were compared. Include the scenario `calls`, or raise --rate."
-    : undefined;
+  if (checked.length >= checkedShareMin * routes) return undefined;
+  const subject = checked.length === 0 ? "no route" : `only ${checked.length} of ${routes} routes`;
+  return `The results of ${subject} were compared. Include the scenario \`calls\`, or raise --rate.`;
 }
 
 /** Returns the words for a run in which nothing has failed. */
@@ -97,9 +108,11 @@ export function passText(results: readonly Counted[]): string {
     checked: { length },
     gaps,
   } = coverageOf(results);
-  if (length === 0 || length < checkedShareMin * routes) return "nothing failed, but little was checked";
   const isPartial =
-    length < routes || gaps.length > 0 || results.some(({ calls }) => calls?.routes.some((each) => !each.isComplete));
+    length === 0 ||
+    length < routes ||
+    gaps.length > 0 ||
+    results.some(({ calls }) => calls?.routes.some((each) => !each.isComplete));
   return isPartial ? "passed, with gaps" : "passed";
 }
 

@@ -6,12 +6,18 @@ import { byClarity, bySeverity, mergeByKey, mergeProblems } from "../problems/me
 import { rateOf } from "./rates.ts";
 import type { ScenarioResult } from "./scenario-result.ts";
 
-/** The accepted problems come last. `checkOf` returns the command that rechecks the problem with a number. */
+/**
+ * The accepted problems come last. `checkOf` returns the command that rechecks the problem with a key, because its
+ * number may be another problem's after the next run.
+ */
 export function listProblems(
   results: readonly ScenarioResult[],
-  checkOf: (number: number) => string,
+  checkOf: (key: string) => string,
 ): readonly ListedProblem[] {
   const parts = results.flatMap(({ calls }) => calls?.problems.filter(({ part }) => part !== undefined) ?? []);
+  const routes = results
+    .flatMap(({ calls, verdict }) => [...(calls?.routes ?? []), ...(verdict?.users?.routes ?? [])])
+    .map(({ route }) => route);
   const seen = results
     .flatMap(({ only, title, verdict, calls, accepted = [] }) => {
       const { problems = [], seed = 0 } = verdict ?? calls ?? {};
@@ -40,14 +46,14 @@ export function listProblems(
         key: ids[0] as string,
         part: undefined,
         keys,
-        scopes: same.map(scopeOf),
+        scopes: same.map((problem) => scopeOf(problem, routes)),
         scenarios,
         rate,
         isAccepted: same.every(isAccepted),
       };
     })
     .sort((one, other) => Number(one.isAccepted) - Number(other.isAccepted) || bySeverity(one, other))
-    .map((problem, position) => ({ ...problem, number: position + 1, check: checkOf(position + 1) }));
+    .map((problem, position) => ({ ...problem, number: position + 1, check: checkOf(problem.key) }));
 }
 
 /** Joins the problem of a timed scenario to one that `calls` has found with its key: by a line, or else by a route. */

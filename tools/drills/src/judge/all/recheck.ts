@@ -1,12 +1,13 @@
 // Decides whether a problem of an earlier run is fixed, from a repetition of the scenarios that showed it. Its absence
-// counts only if those scenarios could have shown it again.
-import { listText } from "@azimuth/foundation/text/words.ts";
+// counts only if those scenarios could have shown it again, and have run often enough for a problem that is so rare.
+import { countText, listText } from "@azimuth/foundation/text/words.ts";
 import { placeText } from "@azimuth/problems/problem.ts";
 import { ruleOf } from "../../rules/apply-rules.ts";
 import { routeCallText, type DrillProblem, type ListedProblem } from "../../rules/drill-problem.ts";
 import { callsScenario } from "../../spec/scenarios.ts";
 import type { DrillVerdict } from "../drill-verdict.ts";
 import type { AllResult } from "./all-result.ts";
+import { wasOverloaded } from "./attempts.ts";
 import { hasChosenRate, rateOf } from "./rates.ts";
 import { problemsOf, type ScenarioResult } from "./scenario-result.ts";
 
@@ -22,6 +23,7 @@ export interface RecheckResult extends AllResult {
 }
 
 const scenariosMax = 2;
+const missChanceMax = 0.05;
 
 /**
  * Returns the scenarios that showed the problem most often. `calls` is quick and comes first. It suffices for wrong
@@ -40,6 +42,22 @@ export function routesToRecheck({ routes, setupRoutes = [] }: DrillProblem): rea
 
 export function hasRecurred(problem: ListedProblem, result: ScenarioResult): boolean {
   return problemsOf(result).some((each) => isSame({ ...each, keys: [each.key] }, problem));
+}
+
+/**
+ * Whether the attempts of the timed scenario that showed the problem best may lack it by chance. After n occurrences in
+ * one run, k times as many requests have none with a chance of about (1 + k)^-n. The scenario `calls` misses nothing.
+ */
+export function mayHaveMissed(problem: ListedProblem, verdicts: readonly DrillVerdict[]): boolean {
+  const { count, rate, scenarios } = problem;
+  if (scenarios.some(({ only }) => only === callsScenario.name)) return false;
+  if (verdicts.some(({ problems }) => problems?.some((each) => isSame({ ...each, keys: [each.key] }, problem)))) {
+    return false;
+  }
+  const runs = verdicts
+    .filter((each) => each.faults.length > 0 && (problem.severity === "wrong data" || !wasOverloaded(each)))
+    .reduce((sum, { drill }) => sum + (rate === undefined ? 1 : (rateOf(drill) ?? rate) / rate), 0);
+  return (1 + runs) ** -Math.max(1, count) > missChanceMax;
 }
 
 /** A problem that has shared its key with those at other lines recurs only at one of its own calls. */
@@ -87,7 +105,18 @@ export function judgeRecheck({ problem, earlier }: Recheck, all: AllResult): Rec
   if (added.length > 0) return conclude("failed", "did not recur, but this run found another");
   const lack = findLackOfEvidence(problem, all.scenarios);
   if (lack !== undefined) return conclude("none", `could not be checked: ${lack}`);
-  return conclude("passed", "is fixed");
+  const verdicts =
+    all.scenarios[0]?.attempts?.map(({ verdict }) => verdict) ?? all.scenarios.flatMap(({ verdict }) => verdict ?? []);
+  if (!mayHaveMissed(problem, verdicts)) return conclude("passed", "is fixed");
+  const attempts = countText(verdicts.length, "attempt");
+  // The count of another problem, such as a stopped worker, says little about how rare it is.
+  return problem.severity === "wrong data" && problem.routes.length > 0
+    ? conclude(
+        "none",
+        `could not be checked: only ${countText(problem.count, "request")} showed it, ` +
+          `so its absence in ${attempts} may be chance`,
+      )
+    : conclude("passed", `did not recur in ${attempts}`);
 }
 
 function findLackOfEvidence(problem: ListedProblem, all: readonly ScenarioResult[]): string | undefined {

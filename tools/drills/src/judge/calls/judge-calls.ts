@@ -34,7 +34,7 @@ function withInterference({ undecided, ...result }: CallsResult, message: string
     : { ...result, problems: [], warnings: [], gap: { message } };
 }
 
-/** A lost instance explains why routes were not checked. If all were, it is only a warning. */
+/** A lost instance explains why routes were not checked. If all were, only a dead server prevents a pass. */
 function withLostInstance(result: CallsResult, lost: LostInstance): CallsResult {
   const excerpt = outputExcerpt(lost.output);
   const text = [
@@ -46,7 +46,9 @@ function withLostInstance(result: CallsResult, lost: LostInstance): CallsResult 
     .filter(Boolean)
     .join(" ");
   const { gap, warnings } = result;
-  if (gap === undefined) return { ...result, warnings: [...warnings, text] };
+  if (gap === undefined) {
+    return lost.hasDeadServer ? { ...result, gap: { message: text } } : { ...result, warnings: [...warnings, text] };
+  }
   return { ...result, gap: { ...gap, message: `${gap.message} ${text}` } };
 }
 

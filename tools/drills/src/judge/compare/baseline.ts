@@ -16,6 +16,8 @@ export interface BaselineCheck {
   readonly variant: string;
   /** "failed" is a regression, and "untested" means that the runs cannot tell. */
   readonly result: "passed" | "failed" | "untested";
+  /** Present if it has passed, although a measure is worse by a narrow gap that is unlikely to be chance. */
+  readonly isSlightlyWorse?: true;
   /** The evidence or the reason, in sentences. */
   readonly actual: string;
   /** The first baseline, and one than which this night may be worse. A regression has none, so it can be accepted. */
@@ -23,12 +25,13 @@ export interface BaselineCheck {
 }
 
 interface Finding extends Pick<BaselineCheck, "result"> {
+  readonly isSlightlyWorse: boolean;
   readonly sentences: readonly string[];
   readonly mayBeWorse: boolean;
 }
 
 interface Change {
-  readonly kind: "worse" | "maybe worse" | "better" | "same" | "unmeasured";
+  readonly kind: "worse" | "maybe worse" | "slightly worse" | "better" | "same" | "unmeasured";
   /** A clause with the values of both sides. */
   readonly text: string;
 }
@@ -59,11 +62,15 @@ export function checkBaseline(own: VariantRuns, candidates: readonly VariantRuns
   const latest = compareNights(runs, earlier, "the baseline");
   const others = older.map((each) => compareNights(runs, each, `an earlier baseline, of ${dayOf(each)}`));
   const withResult = (result: Finding["result"]) => [latest, ...others].find((each) => each.result === result);
-  const { result, sentences } = withResult("failed") ?? withResult("untested") ?? latest;
+  const { result, sentences, isSlightlyWorse } = withResult("failed") ?? withResult("untested") ?? latest;
   if (result === "failed") return conclude(result, ...sentences);
   const findings = [...others, latest];
   const kept = [...older, earlier].filter((_runs, position) => position === 0 || findings[position]?.mayBeWorse);
-  return { ...conclude(result, ...sentences), earlier: kept.slice(0, earlierMax).map(withoutTimelines) };
+  return {
+    ...conclude(result, ...sentences),
+    ...(result === "passed" && isSlightlyWorse && { isSlightlyWorse }),
+    earlier: kept.slice(0, earlierMax).map(withoutTimelines),
+  };
 }
 
 function compareNights(runs: readonly RunSummary[], earlier: readonly RunSummary[], side: string): Finding {
@@ -82,6 +89,7 @@ function compareNights(runs: readonly RunSummary[], earlier: readonly RunSummary
   const sentences = [
     ...sentence("worse", "Worse"),
     ...sentence("maybe worse", "Worse, but the runs vary too much to rule out chance"),
+    ...sentence("slightly worse", "Worse by less than a wide gap"),
     ...sentence("unmeasured", "Not comparable"),
     ...sentence("better", "Better"),
     `The check compared ${countText(compared, "measure")} of ${runs.length} runs with ${earlier.length} of ${side}.`,
@@ -89,7 +97,8 @@ function compareNights(runs: readonly RunSummary[], earlier: readonly RunSummary
     ...(differingConditions([...runs, ...earlier]).length > 0 ? ["The runs had different outside faults."] : []),
   ];
   const result = ofKind("worse").length > 0 ? "failed" : isOpen ? "untested" : "passed";
-  return { result, sentences, mayBeWorse: ofKind("maybe worse").length > 0 };
+  const isSlightlyWorse = ofKind("slightly worse").length > 0;
+  return { result, sentences, isSlightlyWorse, mayBeWorse: ofKind("maybe worse").length > 0 };
 }
 
 function dayOf([run]: readonly RunSummary[]): string {
@@ -116,7 +125,7 @@ function changeOf(name: RankedName, earlier: readonly RunSummary[], runs: readon
   if (isWidelyBelow(measure, after, before) && isBelow(after, before)) return { kind: "better", text };
   // The true value of a lower bound may be any higher one.
   const isOpen = after.isLowerBound || isWidelyBelow(measure, { ...before, isLowerBound: false }, after);
-  return { kind: isOpen ? "unmeasured" : "same", text };
+  return { kind: isOpen ? "unmeasured" : isBelow(before, after) ? "slightly worse" : "same", text };
 }
 
 /** A run with far more damage than the others makes them vary, which must not turn a regression into chance. */

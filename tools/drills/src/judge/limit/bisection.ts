@@ -1,5 +1,6 @@
 // Chooses the runs of a search for a limit, and draws its conclusion. It runs both ends of the range, and then halves
 // the range between the last value that passes and the first that does not. Either end may be the passing one.
+// It then runs both values again. If a result does not repeat, the next value further out takes its place.
 import type { DrillVerdict } from "../drill-verdict.ts";
 import type { VariedNumber } from "./varied-number.ts";
 
@@ -32,7 +33,7 @@ export interface Limit {
   readonly name: string;
   readonly varied: VariedNumber;
   readonly seed: number;
-  /** "found" means that `lastPass` and `firstFailure` are neighbours, and that the failure is the service's. */
+  /** "found" means that `lastPass` and `firstFailure` have each repeated, and that the failure is the service's. */
   readonly outcome: "found" | "all passed" | "none passed" | "none";
   readonly lastPass: number | null;
   /** Also set if that run overloaded the machine. */
@@ -44,6 +45,7 @@ export interface Limit {
 }
 
 export const precisionDefault = 0.05;
+/** The limit on the runs of the bisection. Each of their values runs at most once more. */
 const runsMax = 16;
 const busyPercentMin = 90;
 
@@ -72,11 +74,18 @@ export function limitRunOf(value: number, verdict: DrillVerdict, report: string)
 
 /** Returns the value of the next run, or undefined if the search is over. `precision` is a share of the value. */
 export function nextValue(varied: VariedNumber, runs: readonly LimitRun[], precision: number): number | undefined {
-  if (runs.some(({ result }) => result === "none") || runs.length >= runsMax) return undefined;
+  if (runs.some(({ result }) => result === "none")) return undefined;
   if (runs.length < 2) return runs.length === 0 ? varied.low : varied.high;
   const { pass, failure } = boundsOf(runs);
   if (pass === undefined || failure === undefined) return undefined;
-  const [low, high] = [Math.min(pass.value, failure.value), Math.max(pass.value, failure.value)];
+  const isBisecting = runs.length < runsMax && new Set(runs.map(({ value }) => value)).size === runs.length;
+  const middle = isBisecting ? middleOf(varied, [pass.value, failure.value], precision) : undefined;
+  if (middle !== undefined || failure.result === "overloaded") return middle;
+  return [failure.value, pass.value].find((value) => runs.filter((run) => run.value === value).length === 1);
+}
+
+function middleOf(varied: VariedNumber, ends: readonly number[], precision: number): number | undefined {
+  const [low, high] = [Math.min(...ends), Math.max(...ends)];
   if (high - low <= precision * low) return undefined;
   // The precision is relative, so the geometric mean halves what is left to do.
   const middle = low > 0 ? Math.sqrt(low * high) : high / 2;
@@ -87,7 +96,11 @@ export function nextValue(varied: VariedNumber, runs: readonly LimitRun[], preci
 export function concludeLimit(search: Pick<Limit, "name" | "varied" | "seed" | "runs">, isComplete: boolean): Limit {
   const { runs } = search;
   const { pass, failure } = boundsOf(runs);
-  const isUndecided = !isComplete || runs.some(({ result }) => result === "none") || failure?.result === "overloaded";
+  const isUndecided =
+    !isComplete ||
+    runs.some(({ result }) => result === "none") ||
+    failure?.result === "overloaded" ||
+    ((pass === undefined || failure === undefined) && varyingValues(runs).length > 0);
   return {
     version: 1,
     kind: "limit",
@@ -99,8 +112,20 @@ export function concludeLimit(search: Pick<Limit, "name" | "varied" | "seed" | "
   };
 }
 
-/** Each run lies between the earlier ones, so the last of each kind is the closest to the limit. */
-function boundsOf(runs: readonly LimitRun[]): { pass: LimitRun | undefined; failure: LimitRun | undefined } {
+/** Returns the values that have passed in one run and not in another, in ascending order. */
+export function varyingValues(runs: readonly LimitRun[]): readonly number[] {
+  const judged = runs.filter(({ result }) => result !== "none");
+  return [...Map.groupBy(judged, ({ value }) => value)]
+    .flatMap(([value, own]) => (new Set(own.map(({ result }) => result === "passed")).size > 1 ? value : []))
+    .sort((one, other) => one - other);
+}
+
+/** Each first run of a value lies between the earlier ones, so the last of each kind is the closest to the limit. */
+function boundsOf(all: readonly LimitRun[]): { pass: LimitRun | undefined; failure: LimitRun | undefined } {
+  const varying = varyingValues(all);
+  const runs = all.filter(
+    (run) => run === all.find(({ value }) => value === run.value) && !varying.includes(run.value),
+  );
   const pass = runs.findLast(({ result }) => result === "passed");
   const failures = runs.filter(({ result }) => result !== "passed" && result !== "none");
   return { pass, failure: pass === undefined ? failures[0] : failures.at(-1) };

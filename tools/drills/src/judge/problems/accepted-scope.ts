@@ -7,13 +7,16 @@ import { idOf, routeCallText, type DrillProblem, type Scope } from "../../rules/
 
 export type ScopedProblem = Pick<DrillProblem, "key" | "part" | "kind" | "severity" | "routes" | "calls">;
 
-/** An outage belongs to the whole service, and meets other routes in each run. So does a missing timeout. */
-export function scopeOf({ key, kind, severity, routes, calls }: ScopedProblem): Scope {
-  if (ruleOf({ kind })?.isOfClient) return { key };
+/**
+ * An outage or a missing timeout belongs to the whole service, and meets other routes in each run. Its entry therefore
+ * has all `routesOfRun`, which still excludes a route that is added later.
+ */
+export function scopeOf({ key, kind, severity, routes, calls }: ScopedProblem, routesOfRun: readonly string[]): Scope {
+  const isOfRoutes = severity === "wrong data" && routes.length > 0;
   return {
     key,
-    ...(severity === "wrong data" && routes.length > 0 && { routes }),
-    ...(calls && { calls: calls.map(routeCallText).sort() }),
+    routes: isOfRoutes ? routes : [...new Set([...routes, ...routesOfRun])].sort(),
+    ...(calls && !ruleOf({ kind })?.isOfClient && { calls: calls.map(routeCallText).sort() }),
   };
 }
 

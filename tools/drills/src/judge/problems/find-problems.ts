@@ -20,6 +20,7 @@ import { mergeByKey } from "./merge-problems.ts";
 import { outputExcerpt } from "./output-excerpt.ts";
 
 const keyLength = 10;
+const doubtText = "This cause is only probable, because it was inferred from calls under load.";
 
 /** Returns what the rules find by themselves in a drill that has run to its end. */
 export function checkRules(evidence: ProblemEvidence, results: CheckResults): readonly Ruled<Occurrence>[] {
@@ -72,7 +73,9 @@ function ofSymptom(evidence: ProblemEvidence, diagnosed: DiagnosedSymptom): Rule
           read.purpose === "immediate" && read.answer !== "kept" && read.ended < evidence.context.times.faultsBegan,
       ),
     );
-  return { ...(revised ?? diagnosis), message, count, routes: [route], faulty: example, normal, needsNoFault };
+  const cause = revised ?? diagnosis;
+  const doubt = cause.isFallback && !cause.isProbable ? undefined : doubtText;
+  return { ...cause, message, count, routes: [route], faulty: example, normal, needsNoFault, doubt };
 }
 
 function ofFindings({ context }: ProblemEvidence, members: readonly [Finding, ...Finding[]]): Ruled<Occurrence> {
@@ -98,6 +101,7 @@ function ofAssertion(evidence: ProblemEvidence, assertion: AssertionResult): Rul
     count: requests.length,
     routes: requests.map(({ name }) => name),
     faulty: example && { attempts: [example] },
+    doubt: diagnosis.isProbable && doubtText,
   };
 }
 
@@ -130,7 +134,7 @@ function failureText({
 }
 
 function problemOf({ context }: ProblemEvidence, occurrence: Ruled<Occurrence>): DrillProblem {
-  const { message, count = 1, routes = [], needsNoFault = false, faulty } = occurrence;
+  const { message, count = 1, routes = [], needsNoFault = false, faulty, doubt } = occurrence;
   const steady = context.requests.findLast(
     (each) =>
       each.name === faulty?.attempts[0]?.name &&
@@ -144,6 +148,7 @@ function problemOf({ context }: ProblemEvidence, occurrence: Ruled<Occurrence>):
     count,
     routes,
     needsNoFault,
+    ...(doubt && { doubt }),
     faulty: faulty === undefined ? null : showOperation(context, faulty),
     normal: normal === undefined ? null : showOperation(context, normal),
   };

@@ -29,12 +29,13 @@ export function mergeProblems(same: readonly DrillProblem[]): DrillProblem {
     lineText,
   );
   const setupRoutes = [...new Set(same.flatMap((each) => each.setupRoutes ?? []))];
-  const worst = sorted[0] as DrillProblem;
+  const { doubt, ...worst } = sorted[0] as DrillProblem;
   // Two scenarios may choose different lines of one stack.
   const places = distinct(distinct(precise, placeText), pathOf);
   const isOfDamage = (place: Place): number => Number(worst.hasWrongData === true && place === all[0]);
   return {
     ...worst,
+    ...(same.every((each) => each.doubt !== undefined) && { doubt }),
     needsNoFault: same.some(({ needsNoFault }) => needsNoFault),
     routes: [...new Set(same.flatMap(({ routes }) => routes))].sort(),
     ...(calls.length > 0 && { calls }),

@@ -6,6 +6,7 @@ import { deadlineShare, longShareMin, repeatFactor } from "../../spec/thresholds
 import { durationOf } from "../raised-latency.ts";
 import { Spans } from "../users/instance-activity.ts";
 import type { ProgramCall } from "../users/program-calls.ts";
+import { isRepeatedWrite } from "../users/request-calls.ts";
 import { isMost, timeoutMsOf, type ProblemEvidence } from "./problem-evidence.ts";
 
 /** How requests spent their time during the faults. */
@@ -18,7 +19,7 @@ export interface RequestWaits {
   /** The most calls that one instance had open, and the requests that it got in a millisecond. */
   readonly openMax: number;
   readonly ratePerInstance: number;
-  /** Whether requests made more calls than usual. */
+  /** Whether requests made more calls than usual, apart from the writes that users repeated. */
   readonly isRepeating: boolean;
   /** Whether requests waited before their first call, and whether the calls of others were the reason. */
   readonly isQueued: boolean;
@@ -66,14 +67,15 @@ export function measureWaits(evidence: ProblemEvidence, hung: readonly UserReque
     spansByInstance.get(instance)?.countOverlapping({ began, ended: began }) ?? 0;
   const openMax = percentileOf(made.map(openAt), 100) ?? 0;
   const isBehind = (some: readonly UserRequest[]): boolean => repeatFactor * made.length < some.length;
+  const [unrepeated, repeated] = [arrivals.filter((each) => !isRepeatedWrite(each)), calls.callsOfRepetitions()];
+  const usualCount = unrepeated.flatMap((each) => calls.usualCallsOf(each)).length;
   return {
     made,
     openMax,
     long,
     unanswered: 2 * unanswered.length > samples.length ? unanswered : [],
     ratePerInstance: arrivals.length / spansByInstance.size / (times.faultsEnded - times.faultsBegan),
-    isRepeating:
-      arrivals.length > 0 && made.length > repeatFactor * arrivals.flatMap((each) => calls.usualCallsOf(each)).length,
+    isRepeating: usualCount > 0 && made.filter((call) => !repeated.has(call)).length > repeatFactor * usualCount,
     isQueued:
       isBehind(arrivals) ||
       isMost(samples, ({ began, own }) => (own[0]?.began ?? Infinity) - began > (1 - deadlineShare) * timeoutMs),

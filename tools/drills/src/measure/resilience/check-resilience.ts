@@ -28,15 +28,17 @@ export function checkResilience(
 
 function checkRetries(name: string, factorMax: number, { retries }: Resilience): CheckedAssertion {
   if (retries === null) return untested(name, "no request failed during the faults");
+  const actual = `${Number(retries.factor.toFixed(1))}; a retry under a new key is not counted`;
   return retries.factor <= factorMax
-    ? resultOf(name, true, String(Number(retries.factor.toFixed(1))), { count: retries.failed, unit: "failed request" })
+    ? resultOf(name, true, actual, { count: retries.failed, unit: "failed request" })
     : failed(name, `${amplificationText(retries)}. ${retryFix}`);
 }
 
 function checkTimeout(name: string, msMax: number, resilience: Resilience, tolerate?: Tolerate): CheckedAssertion {
   const [{ timedOut }, stillWaiting] = [resilience, unexplainedWaits(resilience)];
   if (stillWaiting !== null && stillWaiting.longestMs > msMax + timeoutSlackMs) {
-    const actual = `${stillWaitingText(stillWaiting)}, so its timeout is longer than that, or it has none`;
+    const cause = "its timeout is longer than that, is missing, or does not cancel the request";
+    const actual = `${stillWaitingText(stillWaiting)}, so ${cause}`;
     return failed(name, `${actual}. ${deadlineFixOf(stillWaiting.sdk, msMax).replace(/\.$/, "")}`);
   }
   if (timedOut !== null && timedOut.longestMs > msMax + timeoutSlackMs) {
@@ -61,6 +63,7 @@ function checkBacklog(name: string, msMax: number, { backlog }: Resilience): Che
   if (backlog.isUnfinished) {
     return untested(name, `the drill ended after ${durationText(backlog.ms)}, before the backlog`);
   }
-  const actual = backlog.ms === 0 ? "the call rate did not rise" : durationText(backlog.ms);
+  const raised = backlog.ms === 0 ? "the call rate did not rise" : durationText(backlog.ms);
+  const actual = `${raised}; a queue that is worked off at the usual rate is not seen`;
   return resultOf(name, true, actual, { count: backlog.calls, unit: "call", scope: "after the last fault" });
 }

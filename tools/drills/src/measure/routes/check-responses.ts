@@ -9,7 +9,7 @@
 import { listText } from "@azimuth/foundation/text/words.ts";
 import { percentileOf } from "@azimuth/runs/measures/percentile.ts";
 import type { ResponseSummary, UserRequest } from "@azimuth/zonal-service/evidence.ts";
-import { cutPath } from "@azimuth/zonal-service/traffic/facts.ts";
+import { isIncomplete } from "@azimuth/zonal-service/traffic/facts.ts";
 import {
   aftermathMs,
   explainedCountMin,
@@ -102,7 +102,7 @@ function checkRoute(context: CheckContext, route: string, all: readonly Answered
   const unchecked = steady.some(({ response }) => response.facts === null)
     ? ["a page or a long body is compared by its size alone"]
     : [];
-  const isPartial = steady.some(({ response }) => response.facts?.[cutPath] !== undefined);
+  const isPartial = steady.some(({ response }) => isIncomplete(response.facts ?? {}));
   return {
     checks: [{ route, subject: "responses", checked: later.length, unchecked, ...(isPartial && { isPartial }) }],
     findings: groups
@@ -216,7 +216,7 @@ function beginsAtFailure(context: CheckContext, members: readonly Member[], late
   );
 }
 
-function hasFailedCall(context: CheckContext, request: UserRequest): boolean {
+export function hasFailedCall(context: CheckContext, request: UserRequest): boolean {
   return (
     context.impairments.badCallIn(request.instance, request, request.isRead) !== undefined &&
     context.calls.failedCallOf(request) !== undefined

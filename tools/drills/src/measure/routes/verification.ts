@@ -6,6 +6,7 @@ import { isDenial, type UserRequest, type VerifyingRead } from "@azimuth/zonal-s
 import { aftermathMs } from "../../spec/thresholds.ts";
 import { afterText, isAccepted, type CheckContext, type Symptom } from "./check-context.ts";
 import type { Verification } from "./route-finding.ts";
+import type { Traces } from "./traces.ts";
 
 export interface Verified {
   readonly request: UserRequest;
@@ -68,6 +69,29 @@ export function verifyRequests(
       const different = denials.filter(({ answer }) => answer === "different");
       return different.length > 0 ? decide("different", different) : decide("lost", [...denials, ...errors]);
     });
+}
+
+/**
+ * Leaves a request unverified if a later request has rewritten or deleted its items, which may explain the denial. It
+ * does not if another request of the route has passed its verification after such a change.
+ */
+export function withoutReplaced(verified: readonly Verified[], traces: Traces): readonly Verified[] {
+  const traceByArrival = new Map(traces.all.map((trace) => [trace.last.arrival, trace]));
+  const changeOf = ({ request }: Verified): string | undefined => {
+    const trace = traceByArrival.get(request.arrival);
+    if (trace === undefined || !traces.isOvertaken(trace)) return undefined;
+    const isOfUser = request.journey !== undefined || trace.uses.some(({ isRead }) => isRead !== true);
+    const last = trace.writes.findLast(({ isApplied }) => isApplied);
+    if (!isOfUser || last === undefined || last.began < request.ended) return undefined;
+    return `a later request ${last.isDelete ? "deleted" : "changed"} the item of ${request.name}`;
+  };
+  const harmless = new Set(verified.filter(({ fate }) => fate === "kept").map(changeOf));
+  return verified.map((each) => {
+    const change = each.fate === "lost" || each.fate === "different" ? changeOf(each) : undefined;
+    if (change === undefined || harmless.has(change)) return each;
+    const evidence = each.evidence.map((read) => ({ ...read, text: `${read.text}, but ${change}` }));
+    return { ...each, fate: "unverified", evidence };
+  });
 }
 
 export function summarizeVerification(verified: readonly Verified[]): Verification {

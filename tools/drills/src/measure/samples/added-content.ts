@@ -3,6 +3,7 @@
 import { shortened } from "@azimuth/harness/data/item.ts";
 import { parseJson } from "@azimuth/zonal-service/traffic/json.ts";
 import { lastOf, writesOf, type Sample } from "../../evidence/samples/sample.ts";
+import type { Difference } from "../routes/differences.ts";
 import { changesOf } from "./compare-items.ts";
 import { compareBodies, compareLines } from "./compare-responses.ts";
 import type { ComparedSample } from "./compared-sample.ts";
@@ -32,7 +33,15 @@ export function findAddedContent(compared: ComparedSample): AddedContent | undef
     if (line === undefined) return undefined;
     return { text: `\`${shortened(line, textLengthMax)}\``, isLikelyReport: isAbandonedWrite };
   }
-  const differences = compareBodies(references, sample).filter(({ path }) => !path.includes("[]"));
+  return findAddedMember(compareBodies(references, sample), { hasGoneOn, isAbandonedWrite });
+}
+
+/** `hasGoneOn` says that the request wrote after its failed call, and `isAbandonedWrite` that it should have. */
+export function findAddedMember(
+  all: readonly Difference[],
+  { hasGoneOn, isAbandonedWrite }: Readonly<Record<"hasGoneOn" | "isAbandonedWrite", boolean>>,
+): AddedContent | undefined {
+  const differences = all.filter(({ path }) => !path.includes("[]"));
   const member = differences.find(({ kind, isUsuallyUnset }) => kind === "added" || isUsuallyUnset);
   if (member !== undefined) return { text: member.found, isLikelyReport: !hasGoneOn };
   const values = differences.filter(({ kind }) => kind === "value");

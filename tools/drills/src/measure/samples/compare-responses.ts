@@ -4,7 +4,7 @@ import { digest, shortened } from "@azimuth/harness/data/item.ts";
 import { textAtDifference } from "@azimuth/problems/compare/at-difference.ts";
 import { OutputModel } from "@azimuth/problems/compare/output-model.ts";
 import { withoutGenerated } from "@azimuth/problems/compare/value-forms.ts";
-import { factsOf, generalized, type FactOptions } from "@azimuth/zonal-service/traffic/facts.ts";
+import { factsOf, generalized, isIncomplete, type FactOptions } from "@azimuth/zonal-service/traffic/facts.ts";
 import { parseJson } from "@azimuth/zonal-service/traffic/json.ts";
 import { isCredentialName } from "@azimuth/zonal-service/traffic/secrets.ts";
 import { lastOf, type Sample } from "../../evidence/samples/sample.ts";
@@ -42,6 +42,11 @@ export function compareBodies(references: readonly Sample[], sample: Sample): re
     .filter(({ isUncertain }) => !isUncertain)
     .toSorted((one, other) => order.indexOf(one.kind) - order.indexOf(other.kind))
     .map((each, position) => (position === 0 && each.found === each.usual ? withElements(each, all) : each));
+}
+
+/** Whether the last response is JSON with more levels or elements than `compareBodies` compares. */
+export function isComparedInPart(sample: Sample): boolean {
+  return isIncomplete(factsOf(parseJson(lastOf(sample).body), optionsOf(sample), (texts) => texts.join(", ")));
 }
 
 /** Names a value that only one side has. The facts of a long list have only a digest of its values. */

@@ -25,6 +25,8 @@ import { durationOf } from "../raised-latency.ts";
 import { DeferredCalls } from "./deferred-calls.ts";
 import { failoverOf, findFailovers, type Failover } from "./failovers.ts";
 import { InstanceActivity, Spans, unreachableStates } from "./instance-activity.ts";
+import type { ProgramCall } from "./program-calls.ts";
+import { isRepeatedWrite } from "./request-calls.ts";
 import { routeCallsCounter } from "./route-calls.ts";
 import type { Cause } from "./users-summary.ts";
 
@@ -38,6 +40,8 @@ export interface CauseEvidence {
   readonly observed: ReadonlySet<string>;
   /** If no relay has seen a call, the calls that the routers have recorded. Their instances are not known. */
   readonly unattributedCalls?: readonly RelayedCall[];
+  /** The calls for the writes that users have repeated. They are no evidence of a retry storm. */
+  readonly repetitionCalls?: readonly ProgramCall[];
   /** The periods in which a fault made reads stale. */
   readonly staleSpans?: readonly Timed[];
   /** Returns the other program that explains a request, if any (sources.ts). */
@@ -110,6 +114,7 @@ export function findCauses(evidence: CauseEvidence): Causes {
   );
   const served = requests.filter(isSteady);
   const countRouteCalls = routeCallsCounter({ ...steady, requests, steadyRequests: served, activityByInstance });
+  const countExtraCalls = extraCallsCounter(evidence, steady);
   const stale = new Spans(staleSpans);
   const unattributed = new InstanceActivity({ requests: [], calls: unattributedCalls, periods: [], ...limits });
   const [allCalls, allRequests] = [new Spans(calls).starts, new Spans(requests).starts];
@@ -130,6 +135,7 @@ export function findCauses(evidence: CauseEvidence): Causes {
         mayBeStale: stale.countOverlapping(request) > 0,
         deferredCalls: deferredByInstance.get(instance ?? "")?.countAt(began - leadMs) ?? 0,
         routeCalls: countRouteCalls(instance, lately),
+        extraCalls: countExtraCalls(instance, lately),
         // The calls of a worker move with it, which raises those of one instance but not those of all.
         hasMoreCalls:
           allCalls.countIn(lately) >= totalStormFactor * steady.callsPerRequest * allRequests.countIn(lately),
@@ -149,6 +155,19 @@ export function findCauses(evidence: CauseEvidence): Causes {
   const groups = groupCauses(causeByRequest, failovers, sourceByRequest);
   for (const { cause, members } of groups) for (const request of members) causeByRequest.set(request, cause);
   return { groups, causeByRequest, activityByInstance, deferredByInstance, steady };
+}
+
+/** Returns a function that counts the successful calls which repeated writes have made beyond the usual number. */
+function extraCallsCounter({ requests, repetitionCalls = [] }: CauseEvidence, { callsPerRequest }: SteadyState) {
+  const startsByInstance = (all: readonly (UserRequest | ProgramCall)[]) =>
+    new Map([...Map.groupBy(all, ({ instance }) => instance)].map(([name, own]) => [name, new Spans(own).starts]));
+  const made = startsByInstance(repetitionCalls.filter(({ hasFailed }) => !hasFailed));
+  const received = startsByInstance(requests.filter(isRepeatedWrite));
+  return (instance: string | null, span: Timed): number =>
+    Math.max(
+      0,
+      (made.get(instance)?.countIn(span) ?? 0) - callsPerRequest * (received.get(instance)?.countIn(span) ?? 0),
+    );
 }
 
 /** All requests of one failover form one group, whatever each of them got. */
@@ -206,6 +225,7 @@ interface RequestContext {
   readonly mayBeStale: boolean;
   readonly deferredCalls: number;
   readonly routeCalls: number;
+  readonly extraCalls: number;
   readonly hasMoreCalls: boolean;
   readonly unattributed: InstanceActivity;
 }
@@ -228,14 +248,15 @@ function causeOf(request: UserRequest, activity: InstanceActivity | undefined, c
   if (isBroken) return "broken connection";
   const lately = { began: began - leadMs, ended };
   const calls = activity.calls.starts.countIn(lately);
-  const { deferredCalls, routeCalls, hasMoreCalls } = context;
+  const { deferredCalls, routeCalls, extraCalls, hasMoreCalls } = context;
   const usualCalls =
     Math.max(routeCalls, steady.callsPerRequest * activity.requests.starts.countIn(lately)) + deferredCalls;
   const isStorm =
     hasMoreCalls &&
     usualCalls > 0 &&
     !(isOwn && request.status < 500) &&
-    calls - activity.failedCalls.starts.countIn(lately) >= Math.max(stormCallsMin, stormFactor * usualCalls);
+    calls - activity.failedCalls.starts.countIn(lately) - extraCalls >=
+      Math.max(stormCallsMin, stormFactor * usualCalls);
   // Once its trigger is gone, a storm's own load is what makes calls slow.
   if (isStorm && isAfterFaults) return "retry storm";
   const hasFailedCall = activity.failedCalls.ends.countIn(request) > 0;

@@ -23,6 +23,7 @@ import { findAwaited } from "./awaited-connections.ts";
 import { describeCauses, describeGroup } from "./describe-causes.ts";
 import { findCauses, type CauseGroup, type Causes } from "./find-causes.ts";
 import { isFailedCall, Spans } from "./instance-activity.ts";
+import { isRepeatedWrite } from "./request-calls.ts";
 import { Sources, type SystemEvidence } from "./sources.ts";
 import { measureUserOutages } from "./user-outage.ts";
 import { measureRecovery } from "./user-recovery.ts";
@@ -68,7 +69,7 @@ export function measureUsers(
   { faults, routes, records, tolerate, workers, isKubernetes }: UsersContext,
 ): MeasuredUsers {
   const { instances, machine, trafficOutput, skipped } = record;
-  const system = systemEvidenceOf(record, times, { faults, records });
+  const system = systemEvidenceOf(record, times, { faults, routes, records });
   const { requests, calls, serviceCalls, periods } = system;
   const callsByInstance = Map.groupBy(calls, ({ instance }) => instance);
   const requestsByInstance = Map.groupBy([...requests, ...serviceCalls], ({ instance }) => instance);
@@ -125,7 +126,7 @@ export function measureUsers(
 function systemEvidenceOf(
   record: ServiceRecord,
   times: DrillTimes,
-  { faults, records }: Pick<UsersContext, "faults" | "records">,
+  { faults, routes, records }: Pick<UsersContext, "faults" | "routes" | "records">,
 ): SystemEvidence {
   const { instances } = record;
   const requests = countedRequests(record, times);
@@ -146,6 +147,7 @@ function systemEvidenceOf(
     times,
     observed,
     unattributedCalls,
+    repetitionCalls: requests.some(isRepeatedWrite) ? [...routes.context.calls.callsOfRepetitions()] : [],
     staleSpans: staleSpansOf(faults),
   };
 }

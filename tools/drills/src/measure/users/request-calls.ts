@@ -133,6 +133,18 @@ export class RequestCalls {
       );
   }
 
+  /** Returns the calls for the writes that users have repeated. Such a write may rightly need more than its first. */
+  callsOfRepetitions(): ReadonlySet<ProgramCall> {
+    const repetitions = [...this.#attemptsByArrival.values()].flat().filter(isRepeatedWrite);
+    const sinceByArrival = new Map(repetitions.toReversed().map(({ arrival, began }) => [arrival, began]));
+    // A service may go on with a request that its user has given up.
+    const isForRepetition = (call: ProgramCall): boolean =>
+      this.#valuesIn(call).some(
+        (value) => call.began >= (sinceByArrival.get(this.#writerByValue.get(value) ?? -1) ?? Infinity),
+      );
+    return new Set([...repetitions.flatMap((each) => this.callsOf(each)), ...this.all.filter(isForRepetition)]);
+  }
+
   /** Returns an example of each call that a successful request of the same route makes. */
   usualCallsOf(served: Served): readonly ProgramCall[] {
     return this.#usualByRoute.get(routeOf(served)) ?? [];
@@ -177,6 +189,11 @@ export class RequestCalls {
   #valuesIn(call: ProgramCall): readonly string[] {
     return this.#valuesByCall.get(call) ?? [];
   }
+}
+
+/** A service cannot tell a repeated read from a new one. */
+export function isRepeatedWrite({ attempt, isRead }: UserRequest): boolean {
+  return attempt > 1 && isRead !== true;
 }
 
 /** Returns a test for whether a call began while its instance served no request. */

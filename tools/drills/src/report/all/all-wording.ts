@@ -22,7 +22,7 @@ import { unusedText } from "../../measure/users/reached-programs.ts";
 import type { ListedProblem } from "../../rules/drill-problem.ts";
 import { scenarioOf } from "../../spec/scenarios.ts";
 import { capacityLines } from "../report-wording.ts";
-import { assumptionText, failoverText, sparedProgramsText } from "../users/assumptions.ts";
+import { assumptionText, failoverText, sharedCpuText, sparedProgramsText } from "../users/assumptions.ts";
 import { warningTexts } from "../users/users-wording.ts";
 import { countFlaky, overloadAdvice } from "./attempts-wording.ts";
 
@@ -153,18 +153,46 @@ export function limitsOf(all: AllResult): readonly string[] {
       : []),
     ...about(withoutCalls, (names) => `No request to ${names} waits for a DynamoDB call.`),
     ...scenarios.flatMap(({ calls }) => calls?.untried ?? []),
+    ...scenarios.flatMap(describeOmissions),
     ...scenarios.filter(hasFailedByFault).flatMap(describeGap),
     ...describeMissedRoutes(scenarios),
     ...describeUncompared(verdicts, covered),
     ...scenarios.flatMap((result) => describeUnrepeated(result, covered)),
     ...about(omitted, (names) => `The scenarios have their own limits, and did not apply the file's ${names}.`),
     ...verdicts.flatMap((verdict) => assumptionText(verdict) ?? []).slice(0, 1),
+    ...[sharedCpuText(verdicts) ?? []].flat(),
     ...[failoverText(verdicts) ?? []].flat(),
     ...new Set(verdicts.flatMap(({ users }) => users?.deploymentNotes ?? [])),
     ...inAll("unused").map(unusedText),
     ...(inAll("spared").length > 0 ? [sparedProgramsText(inAll("spared"))] : []),
     "No fault reached a route that the traffic does not request, or a program that the drill does not list in " +
       "`services`, such as a cache or another database.",
+  ];
+}
+
+/** Returns a sentence for each thing that no fault of the scenario `calls` tries. */
+function describeOmissions({ calls }: ScenarioResult): readonly string[] {
+  const routes = calls?.routes ?? [];
+  const assumption =
+    "The scenario `calls` assumes that a user repeats a failed request. It did not check what a request " +
+    "leaves otherwise, or the body of the response to a repeated write.";
+  const bounds =
+    "The scenario `calls` never tries two faults in one request, races between journeys, failures of DescribeTable " +
+    "or other AWS services, TransactionInProgressException, or stale counts and deletions in a Query or a Scan. " +
+    "It misses an ignored cursor if the needed item comes first.";
+  return [
+    ...about(
+      routes.flatMap(({ route, omitted = [] }) => omitted.map((call) => `${call} of ${route}`)),
+      (names) =>
+        `The scenario \`calls\` did not check each ${names}: a call gets no fault if it is late in a loop, ` +
+        "or if only some requests make it.",
+    ),
+    ...about(
+      routes.flatMap(({ route, lacksRetry }) => (lacksRetry ? route : [])),
+      (names) => `The scenario \`calls\` did not check a retry in ${names}: the SDK sent none after a lost response.`,
+    ),
+    ...(routes.some(({ writes }) => writes) ? [assumption] : []),
+    ...(routes.length > 0 ? [bounds] : []),
   ];
 }
 

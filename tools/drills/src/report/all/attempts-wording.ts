@@ -19,6 +19,7 @@ export const textByReason: Readonly<Record<RepeatReason, string>> = {
   start: "The service fails or is slow without a fault",
   timing: "A problem of timing must recur to count",
   relapse: "Users were slow or failed again just as the scenario ended",
+  rarity: "One attempt may miss so rare a problem",
 };
 
 export function overloadAdvice(drill: Drill | undefined): string {

@@ -10,7 +10,17 @@ export const legend =
   "without faults that of the steady state. > marks a time that had not ended with a run.";
 
 export const outcomeWords = { passed: "passed", failed: "FAILED", none: "no verdict" } as const;
-export const baselineWords = { passed: "no regression", failed: "REGRESSION", untested: "cannot tell" } as const;
+/** The worst comes first. */
+export const baselineWords = {
+  failed: "REGRESSION",
+  untested: "cannot tell",
+  narrow: "slightly worse",
+  passed: "no regression",
+} as const;
+
+export function baselineWordOf({ result, isSlightlyWorse }: BaselineCheck): string {
+  return baselineWords[isSlightlyWorse ? "narrow" : result];
+}
 
 /** A drill that is only repeated has no winner to find, and a winner must not hide a regression. */
 function showsOutcome({ variants, baseline = [] }: Comparison): boolean {
@@ -32,7 +42,7 @@ export function toneOf(comparison: Comparison): Comparison["outcome"] {
 /** Returns a line for each check against a baseline. */
 export function baselineLines({ baseline = [], variants }: Comparison): readonly string[] {
   const subject = ({ variant }: BaselineCheck): string => (variants.length > 1 ? `Baseline of ${variant}` : "Baseline");
-  return baseline.map((check) => `${subject(check)}: ${baselineWords[check.result]}. ${check.actual}`);
+  return baseline.map((check) => `${subject(check)}: ${baselineWordOf(check)}. ${check.actual}`);
 }
 
 /** Names the conditions that differ, and each variant's variables if those do. */

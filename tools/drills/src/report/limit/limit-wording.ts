@@ -1,7 +1,7 @@
 // The conclusion of a search for a limit as sentences, and its plot for a terminal.
 import { durationText } from "@azimuth/foundation/text/durations.ts";
-import { visible } from "@azimuth/foundation/text/words.ts";
-import type { Limit, LimitRun } from "../../judge/limit/bisection.ts";
+import { listText, visible } from "@azimuth/foundation/text/words.ts";
+import { varyingValues, type Limit, type LimitRun } from "../../judge/limit/bisection.ts";
 import { valueText } from "../../judge/limit/varied-number.ts";
 
 export const resultTexts: Readonly<Record<LimitRun["result"], string>> = {
@@ -23,10 +23,12 @@ export function conclusionOf(limit: Limit): readonly string[] {
   const reason = [run?.reason && `At ${failure}: ${run.reason.replace(/\.?$/, ".")}`, run?.cause].flatMap(
     (text) => text || [],
   );
+  const varying = listText(varyingValues(runs).map((value) => valueText(varied, value)));
   switch (outcome) {
     case "found":
       return [
         `${varied.name} passes at ${pass} and fails at ${failure}.`,
+        ...(varying === "" ? [] : [`The limit is not sharp: the result varied between the runs at ${varying}.`]),
         ...reason,
         ...(hasRecovered === null ? [] : [recoveryText(limit, run as LimitRun)]),
         ...(run?.isBusy ? ["The machine's CPUs were busy in that run, so this may be the machine's limit."] : []),
@@ -44,6 +46,9 @@ export function conclusionOf(limit: Limit): readonly string[] {
           undecided.reason ?? "",
           ...passes,
         ];
+      }
+      if (varying !== "" && (lastPass === null || firstFailure === null)) {
+        return [`No limit was found: the result varied between the runs at ${varying}.`, ...passes];
       }
       return run?.result === "overloaded"
         ? [`No limit was found: this machine is the limit, at ${failure}.`, ...reason, ...passes]

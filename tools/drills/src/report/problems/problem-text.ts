@@ -25,8 +25,8 @@ export function problemsHeadline(problems: readonly Shown[]): string {
   return accepted === 0 ? text : `${text}, and ${accepted} accepted`;
 }
 
-/** Returns the sentences on where the problem was seen. */
-export function occurrenceText({ scenarios = [], routes, summary, needsNoFault }: Shown): string {
+/** Returns the sentences on where the problem was seen, and on how certain its cause is. */
+export function occurrenceText({ scenarios = [], routes, summary, needsNoFault, doubt }: Shown): string {
   const [first, ...others] = scenarios;
   const more =
     others.length === 0 ? "" : ` and ${others.length} more ${others.length === 1 ? "scenario" : "scenarios"}`;
@@ -38,7 +38,7 @@ export function occurrenceText({ scenarios = [], routes, summary, needsNoFault }
   ]
     .flat()
     .join(", ");
-  return [where && `It was seen ${where}.`, needsNoFault && "It needs no fault."].filter(Boolean).join(" ");
+  return [where && `It was seen ${where}.`, needsNoFault && "It needs no fault.", doubt].filter(Boolean).join(" ");
 }
 
 /** An accepted problem has only its first line. */

@@ -27,6 +27,17 @@ export function assumptionText({ drill: { service }, users }: DrillVerdict): str
         "`balancer: { preset: alb }` tests that.";
 }
 
+/** Returns undefined unless a fault has taken an instance of the service, whose CPUs the others could then use. */
+export function sharedCpuText(verdicts: readonly DrillVerdict[]): string | undefined {
+  const hasLostInstance = ({ drill, users }: DrillVerdict): boolean | undefined =>
+    users?.states.some(
+      ({ instance, state }) => lossStates.includes(state) && serviceNameOf(instance) === drill.service?.name,
+    );
+  return verdicts.some(hasLostInstance)
+    ? "The instances share the CPUs of one machine, so the drill did not test whether two zones have enough of them."
+    : undefined;
+}
+
 /** Returns undefined unless a dependency has failed over or restarted. */
 export function failoverText(verdicts: readonly DrillVerdict[]): string | undefined {
   const names = new Set(

@@ -15,7 +15,7 @@ import type {
   ZoneUsers,
 } from "../../measure/users/users-summary.ts";
 import { hasVerification } from "../../spec/service-drill.ts";
-import { assumptionText, failoverText, sparedText } from "./assumptions.ts";
+import { assumptionText, failoverText, sharedCpuText, sparedText } from "./assumptions.ts";
 
 /** One line of the summary, such as ["Users", "912 requests, none failed"]. */
 export interface SummaryLine {
@@ -111,7 +111,8 @@ function exitLines({ states }: UsersSummary): readonly SummaryLine[] {
 /** `drill all` states these once for all its scenarios. */
 function limitLines(verdict: DrillVerdict): readonly SummaryLine[] {
   if (verdict.outcome !== "passed" || verdict.drill.isScenario) return [];
-  const assumed = [assumptionText(verdict), failoverText([verdict])].filter(Boolean).join(" ") || undefined;
+  const assumed =
+    [assumptionText(verdict), sharedCpuText([verdict]), failoverText([verdict])].filter(Boolean).join(" ") || undefined;
   return (
     [
       ["Assumed", assumed],

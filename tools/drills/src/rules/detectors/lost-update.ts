@@ -27,6 +27,7 @@ import type { Finding } from "../../measure/findings/finding.ts";
 import { keyText, showOtherCall, showRequest, timeText } from "../../measure/findings/show-request.ts";
 import type { Tolerate } from "../../measure/tolerances.ts";
 import { counterStepsMin, lookBackCount, sameDirectionShare, staleMsMax } from "../../spec/thresholds.ts";
+import { likenessToTime } from "./time-likeness.ts";
 import { findUnreadValues, type IsUnread } from "./unread-values.ts";
 
 /**
@@ -91,9 +92,9 @@ function blindWritesOf({ writes, reads }: ItemHistory): readonly BlindWrite[] {
 
 /** Returns the numeric attributes that nearly every write moves in the same direction from the value read. */
 function accumulatingAttributes(writes: readonly BlindWrite[]): ReadonlySet<string> {
-  const steps = writes.flatMap(({ assigned, reads: [read] }) =>
+  const steps = writes.flatMap(({ write, assigned, reads: [read] }) =>
     [...assigned].flatMap(([name, value]) => {
-      const step = amountOf(value) - amountOf(read?.seen.get(name));
+      const step = amountOf(value, write) - amountOf(read?.seen.get(name), write);
       return Number.isNaN(step) || step === 0 ? [] : [{ name, isUp: step > 0 }];
     }),
   );
@@ -167,15 +168,20 @@ function lostAttributes(
     }
     if (!isUnaware) return undefined;
     const compared = isSame(mine, read) ? [their] : [read, mine];
-    if (compared.some(isTimestamp)) tolerate?.("timestamp", `${write.part.table.name}.${name}`);
-    if (isSame(mine, read)) return isPut && changesOthers && !isTimestamp(their) && seen.size > 0 ? "error" : undefined;
-    const [step, theirStep] = [mine, their].map((value) => amountOf(value) - amountOf(read));
+    const times = compared.map((value) => likenessToTime(value, write));
+    if (times.includes("near")) {
+      tolerate?.("timestamp", `${write.part.table.name}.${name}`);
+      return undefined;
+    }
+    const certain = times.includes("far") ? "warning" : "error";
+    if (isSame(mine, read)) return isPut && changesOthers && seen.size > 0 ? certain : undefined;
+    const [step, theirStep] = [mine, their].map((value) => amountOf(value, write) - amountOf(read, write));
     if (Number.isNaN(step)) return undefined;
     const isCounter = Math.abs(Number(step)) === 1 && Math.abs(Number(theirStep)) === 1;
-    if (isCounter || (accumulating.has(name) && step === theirStep) || added.includes(name)) return "error";
+    if (isCounter || (accumulating.has(name) && step === theirStep) || added.includes(name)) return certain;
     if (isUnread(write, name)) return undefined;
     const isSetBack = hasReadLater && Math.abs(Number(step)) < Math.abs(Number(theirStep));
-    return accumulating.has(name) && isSetBack ? "error" : "warning";
+    return accumulating.has(name) && isSetBack ? certain : "warning";
   };
   return [...new Set([...theirs.keys(), ...added])].flatMap((name) => {
     const level = levelOf(name);
@@ -210,14 +216,9 @@ function isSame(one: AttributeValue | undefined, other: AttributeValue | undefin
   return one === undefined || other === undefined ? one === other : equalValues(one, other);
 }
 
-/** Every write sets a timestamp anew, so nothing is lost with one. */
-function isTimestamp(value: AttributeValue | undefined): boolean {
-  return value?.type === "N" && Math.abs(Number(value.value)) >= 1_000_000_000;
-}
-
-/** Returns NaN if the value is not a number, or is a timestamp. */
-function amountOf(value: AttributeValue | undefined): number {
-  return value?.type === "N" && !isTimestamp(value) ? Number(value.value) : NaN;
+/** Returns NaN if the value is not a number, or is a timestamp. Every write sets that anew, so nothing is lost. */
+function amountOf(value: AttributeValue | undefined, write: ItemWrite): number {
+  return value?.type === "N" && likenessToTime(value, write) !== "near" ? Number(value.value) : NaN;
 }
 
 function describe(write: ItemWrite, other: ItemWrite, basis: ItemRead, attributes: string[], level: Level): Finding {

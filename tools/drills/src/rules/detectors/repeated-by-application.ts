@@ -24,6 +24,7 @@ import { keyText, laterText, showRequest, timeText } from "../../measure/finding
 import type { Tolerate } from "../../measure/tolerances.ts";
 import { amountsMin, repeatWithinMs, repeatedShareMax } from "../../spec/thresholds.ts";
 import { findOwnFailures } from "./retry-failed-own-condition.ts";
+import { likenessToTime, type TimeLikeness } from "./time-likeness.ts";
 
 export function findRepeatedByApplication(traffic: Traffic, tolerate?: Tolerate): readonly Finding[] {
   return [...findRepeatedRequests(traffic), ...findRepeatedChanges(traffic, tolerate)];
@@ -94,7 +95,7 @@ interface Addition {
   readonly text: string;
   readonly isAmount: boolean;
   /** The difference between two timestamps is not evidence. */
-  readonly isTimestamp?: boolean;
+  readonly time?: TimeLikeness;
 }
 
 function findRepeatedChanges(traffic: Traffic, tolerate?: Tolerate): readonly Finding[] {
@@ -116,7 +117,7 @@ function findRepeatedChanges(traffic: Traffic, tolerate?: Tolerate): readonly Fi
     return pairs.flatMap(({ first, second }) => {
       const rejected = failed.get(first.write.request);
       if (rejected === undefined) return [];
-      if (!isRoutine && !first.isTimestamp) return [describeChange([first.write, second.write], rejected, first)];
+      if (!isRoutine && first.time !== "near") return [describeChange([first.write, second.write], rejected, first)];
       tolerate?.(isRoutine ? "routine-change" : "timestamp", `${first.write.part.table.name}.${first.attribute}`);
       return [];
     });
@@ -136,7 +137,7 @@ function additionsIn({ writes, reads }: ItemHistory): readonly (Addition & { rea
     const after = write.after ? decodeItem(write.after) : assigned;
     if (!write.isCertain || before === undefined) return [];
     return [...after].flatMap(([attribute, value]) =>
-      additionsTo(before.get(attribute), value).map((each) => ({ ...each, attribute, write })),
+      additionsTo(before.get(attribute), value, write).map((each) => ({ ...each, attribute, write })),
     );
   });
 }
@@ -144,11 +145,11 @@ function additionsIn({ writes, reads }: ItemHistory): readonly (Addition & { rea
 function additionsTo(
   before: AttributeValue | undefined,
   after: AttributeValue,
+  write: ItemWrite,
 ): readonly Omit<Addition, "attribute">[] {
   if (after.type === "N" && before?.type === "N") {
     const amount = Number((Number(after.value) - Number(before.value)).toPrecision(12));
-    const isTimestamp = Math.abs(Number(after.value)) >= 1e9;
-    return amount === 0 ? [] : [{ text: String(amount), isAmount: true, isTimestamp }];
+    return amount === 0 ? [] : [{ text: String(amount), isAmount: true, time: likenessToTime(after, write) }];
   }
   const known = before?.type === "L" ? before.value.length : 0;
   if (after.type !== "L" || after.value.length <= known) return [];
@@ -158,7 +159,7 @@ function additionsTo(
 function describeChange(
   [first, second]: readonly [ItemWrite, ItemWrite],
   rejected: RequestRecord,
-  { attribute, text }: Addition,
+  { attribute, text, time }: Addition,
 ): Finding {
   const {
     request,
@@ -166,7 +167,7 @@ function describeChange(
   } = first;
   return {
     type: "applied twice",
-    level: "error",
+    level: time === "far" ? "warning" : "error",
     table: table.name,
     key,
     attributes: [attribute],

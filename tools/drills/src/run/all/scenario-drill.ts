@@ -5,10 +5,16 @@ import type { DrillVerdict } from "../../judge/drill-verdict.ts";
 import { isCustomAssertion, type Drill, type DrillStep } from "../../spec/drill.ts";
 import { withPresetTimes } from "../../spec/preset-times.ts";
 import { fillIn, type Scenario } from "../../spec/scenarios.ts";
-import { allowingFor, failoverMsOf, hasVerification, withServiceAssertions, zoneOf } from "../../spec/service-drill.ts";
+import {
+  allowingFor,
+  failoverMsOf,
+  hasVerification,
+  retriesDefault,
+  withServiceAssertions,
+  zoneOf,
+} from "../../spec/service-drill.ts";
 import { silenceTimeoutFactor } from "../../spec/thresholds.ts";
 
-const retriesDefault = 2;
 const readAfterWritePercentDefault = 10;
 
 /** A zone's loss hurt most, and an instance is the busiest, only by this margin over all others. */

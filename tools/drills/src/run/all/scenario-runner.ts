@@ -26,6 +26,8 @@ export interface RunnerDeps {
   onRepeat?(attempt: Attempt, position: number, running: RunningDrill): void;
   /** Whether a problem needs no confirmation. */
   isKnown?(key: string): boolean;
+  /** Whether the attempts of a scenario so far may have missed the problem that is being rechecked. */
+  mayHaveMissed?(verdicts: readonly DrillVerdict[]): boolean;
   /** Reports progress. */
   report(message: string): void;
   isInterrupted(): boolean;
@@ -39,7 +41,7 @@ export interface RunScenario {
 }
 
 /** The repetitions of one scenario for each reason. Those that lower the rate are not counted. */
-const repeatsMax: Readonly<Record<RepeatReason, number>> = { overload: 2, start: 2, timing: 2, relapse: 2 };
+const repeatsMax: Readonly<Record<RepeatReason, number>> = { overload: 2, start: 2, timing: 2, relapse: 2, rarity: 3 };
 /** The distance between the seeds of two attempts. A change would give a printed seed another meaning. */
 const seedStep = 15;
 
@@ -68,7 +70,8 @@ export class ScenarioRunner {
       const verdict = await running.verdict;
       this.#verdicts.push(verdict);
       this.#reportRate(verdict);
-      const reason = findRepeatReason(verdict, context);
+      const mayHaveMissed = this.#deps.mayHaveMissed?.([...attempts.map((each) => each.verdict), verdict]);
+      const reason = findRepeatReason(verdict, context) ?? (mayHaveMissed ? "rarity" : undefined);
       attempts.push({ verdict, reason });
       const isSlowStart = reason === "start" && hasSlowRequests(running);
       const isLowered = (reason === "overload" || isSlowStart) && hasChosenRate(drill) && rateChoice.lower();

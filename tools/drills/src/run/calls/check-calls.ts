@@ -14,6 +14,7 @@ import { callText, isAcknowledged, lastOf, type Sample, type Step } from "../../
 import { CallFindings } from "../../judge/calls/call-findings.ts";
 import { namesText } from "../../judge/open-checks.ts";
 import { hasKnownChanges } from "../../measure/samples/compare-items.ts";
+import { isComparedInPart } from "../../measure/samples/compare-responses.ts";
 import type { DrillProblem } from "../../rules/drill-problem.ts";
 import { isAccepted } from "../../measure/routes/check-context.ts";
 import { remedyOf } from "../../measure/routes/irregular-items.ts";
@@ -37,6 +38,8 @@ export interface CallsDeps extends Omit<StepDeps, "findings" | "log" | "waiting"
   /** Reports progress. */
   report(message: string): void;
   onProblem(problem: DrillProblem): void;
+  /** Is told before the first fault. Only the routes that have worked until then get faults. */
+  onPrepared?(): void;
 }
 
 export type CheckedCalls = Pick<CallsHistory, "trials" | "omittedTrials" | "lateWrites" | "progress">;
@@ -122,6 +125,7 @@ class CallsCheck {
     await this.#prepare("Learning the calls of", (check) => check.learn());
     await sleep(clock, idleMs, ending);
     await this.#prepare("Delaying the calls of", (check) => check.dropUnawaited());
+    this.#deps.onPrepared?.();
     await this.#tryAll(this.#working.flatMap((check) => check.planCold().map((fault) => ({ check, fault }))));
     const unwritten = this.#working.filter((check) => !check.step.isRead && !check.writes && !check.writesIrregularly);
     await this.#provokeLateWrites(unwritten);
@@ -348,18 +352,43 @@ class CallsCheck {
       .filter(({ step, learned }) => step.label === route && learned.map(lastOf).every(isAcknowledged));
     const first = checks[0] as StepCheck;
     const exception = this.#exceptionOf(first);
+    const answers = first.learned.map(lastOf);
+    const writes =
+      checks.some((each) => each.writes || each.writesIrregularly) ||
+      this.#late.hasWrites(first.step) ||
+      answers.some(({ status }) => status === 202);
+    const getsPage = answers.length > 0 && answers.every(({ status, body }) => status === 200 && /^\s*</.test(body));
     return {
       ...(exception && { exception }),
+      ...(first.step.isUncheckedForm && getsPage && !writes && !exception && { mayBeRejected: true }),
+      ...(exception !== "ignored" && this.#omissionsOf(route, checks)),
+      ...(first.learned.some(isComparedInPart) && { isPartial: true }),
       route,
       calls: new Set(judged.map(({ target }) => target)).size,
-      writes:
-        checks.some((each) => each.writes || each.writesIrregularly) ||
-        this.#late.hasWrites(first.step) ||
-        first.learned.some((sample) => lastOf(sample).status === 202),
+      writes,
       hasComparedResponses: compared.some(({ learned }) => learned.every((each) => !lastOf(each).isCut)),
       hasComparedItems: compared.some(({ writes, learned }) => writes && learned.every(hasKnownChanges)),
       isComplete: this.#untried.every(({ check }) => !checks.includes(check)),
     };
+  }
+
+  /** Returns what no planned fault tries. */
+  #omissionsOf(route: string, checks: readonly StepCheck[]): Pick<CheckedRoute, "omitted" | "lacksRetry"> {
+    const { background } = this.#deps.recorder;
+    // A write that only some samples have counts as background work, even that of a toggle.
+    const omitted = checks.flatMap(({ usual, learned, unawaited, writesIrregularly }) =>
+      usual
+        .omittedIn(learned)
+        .filter(({ signature }) => !unawaited.has(signature) && (writesIrregularly || !background.has(signature)))
+        .map(callText),
+    );
+    const lacksRetry = this.#log.trials.some(
+      ({ fault, step, sample }) =>
+        step.route === route &&
+        fault === "lost-response" &&
+        sample.calls.some(({ hasFault, call }) => hasFault && call.attempts.length === 1),
+    );
+    return { ...(omitted.length > 0 && { omitted: [...new Set(omitted)] }), ...(lacksRetry && { lacksRetry }) };
   }
 
   #exceptionOf(check: StepCheck): CheckedRoute["exception"] {

@@ -1,5 +1,6 @@
 // Starts the service for the scenario `calls`, with its DynamoDB calls intercepted, and leaves it running for the timed
 // scenarios. Azimuth itself only reads the tables, apart from the part of a batch that it passes on.
+import { refusalDoubtText } from "@azimuth/harness/guard/outside-hosts.ts";
 import type { Json } from "@azimuth/harness/data/item.ts";
 import { Ending, sleep } from "@azimuth/harness/sleep.ts";
 import { checkerName } from "@azimuth/operator/request-record.ts";
@@ -65,6 +66,8 @@ export class CallsRun {
   #recorder: CallRecorder | undefined;
   #history: CallsHistory | undefined;
   #lostInstance: LostInstance | undefined;
+  /** The reason why the service's calls may no longer be repeated. */
+  #refusal: string | undefined;
   /** What it is doing, as a sentence. */
   message = "";
   /** Expected failures are reported in it, and do not reject the promise. */
@@ -125,6 +128,7 @@ export class CallsRun {
       machine.stop();
       interference = await endWatch?.();
       await this.#deployment?.close();
+      if (this.#deployment?.outside?.takeSuspects().length) interference ??= refusalDoubtText;
       this.#deployment = undefined;
     }
     const { seed = 0, ignore = [], traffic } = this.#drill;
@@ -136,12 +140,13 @@ export class CallsRun {
       began,
       durationMs: clock.now() - startedAt,
       ...checked,
+      ...(this.#refusal !== undefined && { progress: { ...checked.progress, gap: { message: this.#refusal } } }),
       ...origins,
       service: serviceTitleOf(this.#drill),
       isInCompose: this.#service.compose !== undefined,
       ignore,
       timeoutMs: (traffic as GeneratedTraffic).timeoutMs,
-      isStopped: this.#ending.isOver,
+      isStopped: this.#ending.isOver && this.#refusal === undefined,
       machine: { stalledPercent: machine.read().stalledPercent, timeouts },
       lostInstance: this.#lostInstance,
       interference,
@@ -206,8 +211,10 @@ export class CallsRun {
         report: this.#report,
         instances: () => this.#deployment?.instances() ?? [],
         onProblem: (problem) => {
+          if (this.#deployment?.outside?.suspects.length) return;
           if (countsUnderOverload(problem)) this.#options.onProblem?.(concealed(problem, secrets));
         },
+        onPrepared: () => this.#deployment?.outside?.tolerate(),
         untilServing: () => this.#untilServing(used),
         restart: () => kept.stop().then(() => this.#start(recorder)),
       },
@@ -243,6 +250,10 @@ export class CallsRun {
       report: this.#report,
       onRequest: () => () => {},
       currentInterception: () => (isReady ? intercept : undefined),
+      onLost: (refusal) => {
+        this.#refusal = refusal;
+        if (refusal !== undefined) this.#ending.end();
+      },
     }));
     await deployment.start(this.#ending);
     isReady = true;

@@ -81,6 +81,10 @@ export class TrafficSteps {
       isInJourney: !location.plan.isPlain && !verify,
       hasExpectedStatus: (request.statuses ?? request.redirect) !== undefined,
       hasExpectedContent: (verify ?? request).contains !== undefined,
+      isUncheckedForm:
+        !verify &&
+        (request.form ?? request.multipart) !== undefined &&
+        (request.statuses ?? request.redirect ?? request.contains ?? request.verify) === undefined,
       instances: this.#deps.instancesOf((verify ?? request).to),
       begin: () => this.#begin(),
     };

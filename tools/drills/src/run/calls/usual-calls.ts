@@ -52,6 +52,17 @@ export class UsualCalls {
       .sort((one, other) => one.example.call.index - other.example.call.index);
   }
 
+  /** Returns the calls that are no target, because a loop makes them late or because some samples lack them. */
+  omittedIn(samples: readonly Sample[]): readonly SeenCall[] {
+    return samples.flatMap(({ awaited, values }) =>
+      [...Map.groupBy(awaited, (seen) => this.idOf(seen, values)).values()].flatMap((own) =>
+        own.filter(
+          (seen, nth) => !this.targets.some((target) => target.nth === nth && this.matches(seen, values, target)),
+        ),
+      ),
+    );
+  }
+
   /** An unusual call, as in the handling of an error, is the request's if it concerns its values or its tables. */
   isOwn(seen: SeenCall, values: readonly string[], background: ReadonlySet<string>): boolean {
     if (seen.hasFault || this.has(this.idOf(seen, values))) return true;

@@ -3,6 +3,7 @@
 import type { Clock } from "@azimuth/foundation/clock.ts";
 import type { Deployment, DeploymentRequest, OpenDeployment } from "@azimuth/zonal-service/deployment.ts";
 import { ServiceEvidence } from "@azimuth/zonal-service/evidence.ts";
+import { ServiceError } from "@azimuth/zonal-service/spec.ts";
 import type { Login } from "@azimuth/zonal-service/traffic/login.ts";
 import { Secrets } from "@azimuth/zonal-service/traffic/secrets.ts";
 import { RateChoice } from "./rate-choice.ts";
@@ -25,6 +26,8 @@ export class KeptService {
   #deployment: Deployment | undefined;
   #request: DeploymentRequest | undefined;
   #hasStarted = false;
+  /** It outlasts `stop`, because a service that starts anew would connect to the same outside host again. */
+  #refusal: string | undefined;
 
   constructor(deps: KeptDeps) {
     this.#deps = deps;
@@ -47,11 +50,16 @@ export class KeptService {
       report: (message) => this.#request?.report(message),
       onRequest: (headers) => this.#request?.onRequest(headers) ?? (() => {}),
       currentInterception: () => this.#request?.currentInterception?.(),
+      onLost: (refusal) => {
+        this.#refusal = refusal;
+        this.#request?.onLost?.(refusal);
+      },
     }));
     const before = this.#hasStarted ? deployment.instances() : [];
     return {
       ...deployment,
       start: async (ending) => {
+        if (this.#refusal !== undefined) throw new ServiceError(this.#refusal);
         if (!this.#hasStarted) await deployment.start(ending);
         this.#hasStarted = true;
       },

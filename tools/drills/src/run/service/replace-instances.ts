@@ -9,6 +9,7 @@ import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
 import { calleesOf, programOf, programsOf } from "@azimuth/zonal-service/programs.ts";
 import { restartMsOf, type ServiceSpec } from "@azimuth/zonal-service/spec.ts";
 import type { Need, Replacement } from "../../evidence/replacement.ts";
+import { firstUseOf } from "../../measure/judge-starts.ts";
 import { isFailedCall } from "../../measure/users/instance-activity.ts";
 import { failedStartsMin, needMsMax, silentStartFactor, silentStartMsMin } from "../../spec/thresholds.ts";
 import { findNeed } from "./find-need.ts";
@@ -108,6 +109,8 @@ async function replaceOne(
     );
   const need = (): Need => (mayWait ? { kind: "needed" } : findNeed(evidence, outage));
   await until(context, needMsMax, () => need().kind !== "unknown");
+  // A worker counts as ready before it has done anything, so the starts of others say nothing about its own.
+  const ownStartMs = protocol === "none" ? silentStartFactor * firstUseMsOf(context, outage) : 0;
   context.report(`${instance} is replaced.`);
   outage.stoppedAt = evidence.now();
   await deployment.inject({ kind: "stop", target: instance }).end(ending);
@@ -117,7 +120,7 @@ async function replaceOne(
   const silentMs =
     dependency === undefined && !mayWait && evidence.calls.length > 0
       ? Infinity
-      : silentStartMsOf(context, program) + balancer.intervalMs;
+      : Math.max(ownStartMs, silentStartMsOf(context, program)) + balancer.intervalMs;
   let [outcome, changedAt] = ["waited" as Replacement["outcome"], began];
   await until(context, restartMsOf(program) + forMs, () => {
     const { isReady, crashes } = statusOf(context, instance);
@@ -138,6 +141,14 @@ async function replaceOne(
     return outcome === "exited" || evidence.now() - changedAt >= forMs + (outcome === "waited" ? silentMs : 0);
   });
   return { instance, dependency, began, outcome, need: ending.isOver ? { kind: "unknown" } : need() };
+}
+
+/** Returns how long the running process took until it first used what is down, or Infinity if that was not seen. */
+function firstUseMsOf(context: ReplaceContext, outage: Pick<Replacement, "instance" | "dependency">): number {
+  const { evidence } = context;
+  const startedAt = evidence.now() - statusOf(context, outage.instance).uptimeMs;
+  const ms = (firstUseOf(evidence, outage) ?? Infinity) - startedAt;
+  return ms < 0 ? Infinity : ms;
 }
 
 /** Returns the time within which a new process makes its first call, estimated from the starts of HTTP services. */

@@ -62,6 +62,8 @@ export interface ServiceRunSpec {
   readonly holdsUsers: boolean;
   /** Reports progress. */
   report(message: string): void;
+  /** Ends the drill without a verdict. */
+  abort(reason: string): void;
 }
 
 /** What is known when the traffic has ended. */
@@ -113,7 +115,8 @@ export class ServiceRun {
       deps.secrets.addHeaders({ ...headers, cookie });
       return program?.begin() ?? (() => {});
     };
-    const deployment = await open({ service, placements, evidence: deps.evidence, report, onRequest });
+    const onLost = (refusal: string | undefined) => void (refusal && spec.abort(refusal));
+    const deployment = await open({ service, placements, evidence: deps.evidence, report, onRequest, onLost });
     return new ServiceRun(spec, { ...deps, deployment, program });
   }
 
@@ -346,6 +349,10 @@ export class ServiceRun {
     }
     const unusable = await this.#control;
     this.#restartMachineWatch();
+    const hasCrashed = this.evidence.periods.some(({ state }) => state === "crashed");
+    if (unusable === undefined && !hasCrashed && requests.every(({ failure }) => failure === null)) {
+      this.deployment.outside?.tolerate();
+    }
     return unusable === undefined ? undefined : { message: unusable };
   }
 
@@ -418,6 +425,7 @@ export class ServiceRun {
       isVerified: this.#isVerified,
       stored: this.#stored,
       skipped: this.#generator?.skipped ?? 0,
+      ...((this.deployment.outside?.takeSuspects().length ?? 0) > 0 && { hasSuspectRefusal: true as const }),
       deploymentNotes: this.deployment.notes?.(),
       serviceCalls: this.evidence.serviceCalls,
       delays: [...this.evidence.delays],

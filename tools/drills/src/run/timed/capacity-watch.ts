@@ -19,6 +19,11 @@ export class CapacityWatch {
     await this.#readings.at(-1);
   }
 
+  /** Forgets all readings but the latest, from which the drill then counts. */
+  restart(): void {
+    this.#readings.splice(0, this.#readings.length - 1);
+  }
+
   /** Takes the last reading, unless the drill never began. */
   async finish(): Promise<Pick<DrillRecord, "capacity" | "overCapacity">> {
     if (this.#readings.length > 0) await this.read();

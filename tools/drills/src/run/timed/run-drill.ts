@@ -32,16 +32,17 @@ import { historyLines } from "../../evidence/history-file.ts";
 import type { DrillRecord, History } from "../../evidence/history.ts";
 import type { LoggedFault } from "../../evidence/logged-fault.ts";
 import { stoppedText, type NoVerdict } from "../../evidence/no-verdict.ts";
-import { callsOf, isOfApplication } from "../../evidence/traffic/calls.ts";
+import { callsOf, isOfApplication, type Call } from "../../evidence/traffic/calls.ts";
 import { inferRetries } from "../../evidence/traffic/inferred-retries.ts";
 import { buildVerdict } from "../../judge/build-verdict.ts";
 import type { DrillVerdict } from "../../judge/drill-verdict.ts";
 import { operationBehind } from "../../judge/judge-operations.ts";
 import { findUnsteadyCalls } from "../../measure/overload.ts";
 import { durationOf } from "../../measure/raised-latency.ts";
-import { inOneRegion, isMeasured, lastEndMs, nodeChangesIn, type Drill } from "../../spec/drill.ts";
+import { emptyActionNoteEnd, inOneRegion, isMeasured, lastEndMs, nodeChangesIn, type Drill } from "../../spec/drill.ts";
 import { planRegions, RegionsError } from "../../spec/region-plan.ts";
 import { scenarioOf } from "../../spec/scenarios.ts";
+import { steadyCountMin } from "../../spec/thresholds.ts";
 import { Application, setupFailure } from "../application.ts";
 import type { DrillDeps } from "../drill-deps.ts";
 import { onBusiestTable } from "../load/replaced-load.ts";
@@ -445,6 +446,7 @@ class DrillRun {
       kept,
       secrets: this.#secrets,
       report: (message) => this.#emitNote(message),
+      abort: (reason) => this.#abort(reason),
       holdsUsers: scenarioOf(this.#drill)?.isOutage === true,
     }));
     await run.deployment.start(ending);
@@ -454,37 +456,66 @@ class DrillRun {
     await run.startTraffic();
   }
 
-  /** Ends the drill without a verdict if it is already failing. Returns the start of the last measurement. */
+  /** Ends the drill without a verdict if it is already failing. Returns the start of the measurement that counts. */
   async #watchSteadyState(began: number): Promise<number> {
+    let [since, problem] = [began, await this.#measureSteadyState(began)];
+    // A manual drill's steady state is so short that the cold start of a new cluster can fill it with slow calls.
+    const mayBeCold = this.#options.meanwhile !== undefined && this.#service === undefined;
+    if (
+      problem?.limitedBy === "machine" &&
+      mayBeCold &&
+      this.#callsSince(began).every(({ outcome }) => outcome !== "failed")
+    ) {
+      [since, problem] = await this.#measureAgain(began, problem);
+    }
+    if (this.ending.isOver) return since;
+    this.#limitedBy = problem?.limitedBy;
+    if (problem !== undefined) this.#abort(problem.message);
+    return since;
+  }
+
+  /** A fault ends the second measurement, which replaces the first only if it has enough calls from before that. */
+  async #measureAgain(began: number, first: NoVerdict): Promise<[since: number, problem: NoVerdict | undefined]> {
+    const since = this.#deps.clock.wallNow();
+    await this.#capacity.read();
+    await sleep(this.#deps.clock, this.#drill.steadyMs, this.ending);
+    await this.#faults.poll();
+    const faultBegan = Math.min(...this.#faults.faults.map((fault) => fault.began));
+    // A fault that was not yet known explains the first measurement.
+    if (faultBegan < since) return [began, undefined];
+    const calls = this.#callsSince(since).filter(({ ended }) => ended < faultBegan);
+    if (faultBegan < Infinity && calls.length < steadyCountMin) {
+      return [began, { ...first, message: `${first.message} A fault began before it could be measured again.` }];
+    }
+    this.#capacity.restart();
+    return [since, findUnsteadyCalls(calls, false)];
+  }
+
+  #callsSince(since: number): readonly Call[] {
+    return callsOf(inferRetries(this.#traffic.requests.filter((each) => each.began >= since && isOfApplication(each))));
+  }
+
+  /** Returns the reason if the steady state is unhealthy. */
+  async #measureSteadyState(began: number): Promise<NoVerdict | undefined> {
     const { clock } = this.#deps;
     const { steadyMs } = this.#drill;
-    if (steadyMs === 0 && this.#service === undefined) return sleep(clock, 0, this.ending).then(() => began);
+    if (steadyMs === 0 && this.#service === undefined) return sleep(clock, 0, this.ending).then(() => undefined);
     let until = clock.now() + steadyMs;
     const hasFaults = this.#drill.steps.length > 0 || this.#options.meanwhile !== undefined;
     this.#service?.beginSteadyState();
     let problem: NoVerdict | undefined;
-    let since = began;
     for (let check = 1, isComplete = false; problem === undefined && !isComplete; check++) {
       isComplete = until - clock.now() <= steadyCheckEveryMs;
       await sleep(clock, isComplete ? until - clock.now() : steadyCheckEveryMs, this.ending);
-      if (this.ending.isOver) return began;
+      if (this.ending.isOver) return undefined;
       if (isComplete && hasFaults && this.#service?.needsLongerSteadyState(steadyMs) === true) {
         [isComplete, until] = [false, clock.now() + steadyCheckEveryMs];
       }
       if (this.#service !== undefined) problem = await this.#service.findProblem(isComplete);
       if (!isComplete && check !== earlyCallCheck) continue;
-      const recorded = this.#traffic.requests.filter((each) => each.began >= since && isOfApplication(each));
-      const calls = callsOf(inferRetries(recorded));
-      problem ??= findUnsteadyCalls(calls, this.#faults.faults.length > 0);
-      // A manual drill's steady state is so short that the cold start of a new cluster can fill it with slow calls.
-      const mayBeCold = this.#options.meanwhile !== undefined && this.#service === undefined && since === began;
-      if (problem?.limitedBy === "machine" && mayBeCold && calls.every(({ outcome }) => outcome !== "failed")) {
-        [problem, isComplete, since, until] = [undefined, false, clock.wallNow(), clock.now() + steadyMs];
-      }
+      problem ??= findUnsteadyCalls(this.#callsSince(began), this.#faults.faults.length > 0);
     }
-    this.#limitedBy = problem?.limitedBy;
-    if (problem !== undefined) this.#abort(problem.message);
-    return this.#faults.faults.some((fault) => fault.began < since) ? began : since;
+    return problem;
   }
 
   /** The scenarios of `drill all` are about a service's instances, and take each zone in turn. */
@@ -565,7 +596,10 @@ class DrillRun {
         abort: (reason) => this.#abort(reason),
         observer: this.#observer,
         random: createSeededRandom(this.seed),
-        noteEmptyAction: (action) => this.#noteUntested(action, "the cluster has none of its targets"),
+        noteEmptyAction: (action) =>
+          this.#drill.template?.skipsEmptyTargets === true
+            ? this.#addNote(`The action ${action} ${emptyActionNoteEnd}`)
+            : this.#noteUntested(action, "the cluster has none of its targets"),
       },
       steps,
     );

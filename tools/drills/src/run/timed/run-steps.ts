@@ -75,7 +75,7 @@ export async function runSteps(context: StepContext, steps: readonly (DrillStep 
   );
   const found = new Set(steps.filter((_, position) => targets[position]?.faults.length).map((step) => step?.action));
   for (const action of new Set(steps.flatMap((step) => step?.action ?? []))) {
-    if (!found.has(action) && drill.template?.skipsEmptyTargets !== true) context.noteEmptyAction(action);
+    if (!found.has(action)) context.noteEmptyAction(action);
   }
   const began = clock.now();
   let before: Promise<void> = Promise.resolve();

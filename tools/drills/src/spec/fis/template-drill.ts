@@ -7,6 +7,7 @@ import {
   describeStepFault,
   isCatalogFault,
   lastEndMs,
+  skippedByUser,
   type AlarmAssertion,
   type Drill,
   type DrillStep,
@@ -86,7 +87,7 @@ function translateAll(template: FisTemplate, { skip = [], hasInstances = false }
       continue;
     }
     const translation = skip.includes(name)
-      ? { skipped: "--skip names it" }
+      ? { skipped: skippedByUser }
       : hasInstances
         ? translateForInstances(action, translateAction(action))
         : translateAction(action);
@@ -110,7 +111,7 @@ function translateAll(template: FisTemplate, { skip = [], hasInstances = false }
     throw new TemplateError(`--skip ${unknown} names no action or alarm; there are ${names.join(", ")}`);
   }
   for (const { name } of alarms) {
-    if (skip.includes(name)) differences.push(`The alarm ${name} is skipped: --skip names it.`);
+    if (skip.includes(name)) differences.push(`The alarm ${name} is skipped: ${skippedByUser}.`);
   }
   return { translated, skipped, untested, differences, alarms: alarms.filter(({ name }) => !skip.includes(name)) };
 }

@@ -32,6 +32,7 @@ defineRule({
 });
 
 const placesMax = 60;
+const heldLinkText = "Links to DynamoDB drop no packets here, so TCP keepalive and connect timeouts were not tested.";
 
 function checkSample(compared: ComparedSample): SampleOccurrence | undefined {
   const { fault, faulty, timeoutMs } = compared;
@@ -63,7 +64,9 @@ function waitsForDatabase({ evidence, requests, waits }: Failure): Diagnosis | u
     subject: [serviceNameOf(waited[0]?.instance ?? requests[0]?.instance ?? "")],
     fix: fixes.join(" "),
     places: waited.slice(0, placesMax).map((call) => evidence.context.calls.placeOf(call)),
-    detail: `Calls took up to ${longest} with retries, and users wait ${durationText(timeoutMsOf(evidence))}.`,
+    detail:
+      `Calls took up to ${longest} with retries, and users wait ${durationText(timeoutMsOf(evidence))}.` +
+      (waits.long.length > 0 ? ` ${heldLinkText}` : ""),
   };
 }
 

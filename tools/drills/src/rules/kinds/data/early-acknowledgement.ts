@@ -1,6 +1,6 @@
 // A route responds with success, and only then writes. If the write fails or the instance ends, the request is lost.
 import type { LateWriteTrial } from "../../../evidence/samples/calls-history.ts";
-import { answerText, lastOf, type Sample, type SeenCall } from "../../../evidence/samples/sample.ts";
+import { answerText, callText, lastOf, type Sample, type SeenCall } from "../../../evidence/samples/sample.ts";
 import { isMost } from "../../../measure/failures/problem-evidence.ts";
 import type { WrongRequest } from "../../../measure/failures/wrong-request.ts";
 import { defineRule, type Advice, type Diagnosis } from "../../rule.ts";
@@ -32,7 +32,8 @@ function advise(route: string, operation: string): Advice {
 
 /**
  * The write must come from the instance that served the request, in each of several requests: work that any instance
- * may take has passed through a queue outside the process.
+ * may take has passed through a queue outside the process. If each request has already waited for a write of its
+ * values, the late one may be deliberate, as an audit record is.
  */
 function checkLateWrites({ step, requests, ofEarlierSteps, unawaited }: LateWriteTrial) {
   const [first, second] = requests;
@@ -45,13 +46,24 @@ function checkLateWrites({ step, requests, ofEarlierSteps, unawaited }: LateWrit
       writes.some((write) => write.signature === signature && isLate(write, sample)),
     );
   const culprit = first.writes.find((write) => !ofEarlierSteps.includes(write.signature) && isAlwaysLate(write));
-  return (
-    culprit && {
-      ...advise(step.route, culprit.call.operation),
-      culprit,
-      text: `got ${answerText(lastOf(first.sample))} while only its instance had the data`,
-    }
+  if (culprit === undefined) return undefined;
+  const isWarning = requests.every(({ sample, writes }) =>
+    writes.some(
+      (write) =>
+        write.instance === lastOf(sample).instance &&
+        !isLate(write, sample) &&
+        write.changes.some(({ after }) => after !== undefined),
+    ),
   );
+  const when = isWarning
+    ? `after one write of its values, but before its ${callText(culprit)}, which a failure would lose`
+    : "while only its instance had the data";
+  return {
+    ...advise(step.route, culprit.call.operation),
+    culprit,
+    isWarning,
+    text: `got ${answerText(lastOf(first.sample))} ${when}`,
+  };
 }
 
 /** Applies if the route's normal requests, too, had their first write only after their response. */

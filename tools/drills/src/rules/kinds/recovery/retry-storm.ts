@@ -21,6 +21,7 @@ function advise(failure: Failure): Diagnosis {
   return {
     ...ofService(failure),
     places: usualPlacesOf(failure),
+    isProbable: true,
     fix:
       "The service starts work again while earlier attempts still wait. Leave retries to the SDK, or cancel an " +
       "attempt before the next begins.",

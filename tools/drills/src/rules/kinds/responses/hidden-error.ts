@@ -50,7 +50,13 @@ function advise(error: UnreportedError): Advice | undefined {
 /** A timed scenario does not keep whole responses, so it cannot rule out that they report the error. */
 function adviseUnderLoad(error: UnreportedError): Advice | undefined {
   const advice = advise(error);
-  return advice && { ...advice, fix: `${advice.fix} If the response's body reports the error, ${containsAdvice}.` };
+  return (
+    advice && {
+      ...advice,
+      isProbable: true,
+      fix: `${advice.fix} If the response's body reports the error, ${containsAdvice}.`,
+    }
+  );
 }
 
 function respondsAfterFailure(compared: ComparedSample): SampleDiagnosis | undefined {

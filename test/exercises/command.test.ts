@@ -70,6 +70,19 @@ test("a payment that relies on its ClientRequestToken fails, and --all grades th
   assert.match(output, /^passed +Concurrent payments/m);
 });
 
+test("a constant reply gets no credit for a scenario that expects it, also with --all", async (context) => {
+  const { folder, exercise } = studentFolder(context);
+  await exercise("new", "payment", "--language", "javascript");
+  const program = programText("payment", "javascript", "solution").replace(
+    /^(async function pay\(.*\{)$/m,
+    '$1 return "declined";',
+  );
+  writeFileSync(join(folder, "payment", "main.mjs"), program);
+  const { code, output } = await exercise("check", "payment", "--all");
+  assert.equal(code, 1, output);
+  assert.match(output, /^FAILED +A payment moves the money once\n\n.*declined[^]*: 0 of 6 scenarios passed/m);
+});
+
 const skip =
   spawnSync("python3", ["-c", "import boto3"], { stdio: "ignore" }).status !== 0 && "it needs python3 with boto3";
 

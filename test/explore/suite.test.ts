@@ -55,7 +55,14 @@ test("the bugs of a service are reported at their lines once its file has change
   const { cwd, explore, report } = await project(context);
   const unchanged = explore(service, "--since", "HEAD");
   assert.equal(unchanged.status, 0, unchanged.output);
-  assert.match(unchanged.output, /0 faults tried/);
+  assert.match(unchanged.output, /^No call was selected: 0 faults tried/m);
+  appendFileSync(join(cwd, "../refund.mjs"), "\n");
+  const indirect = explore(service, "--since", "HEAD");
+  assert.equal(indirect.status, 0, indirect.output);
+  assert.match(
+    indirect.output,
+    /on no call's stack: \.\.\/refund\.mjs\.[^]*^No call was selected, with gaps \(1 changed file/m,
+  );
   appendFileSync(join(cwd, "server.mjs"), "\n");
   const { status, output } = explore(service, "--since", "HEAD", "--faults", "lost-response,kill");
   assert.equal(status, 3, output);

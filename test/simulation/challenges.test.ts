@@ -205,3 +205,12 @@ test("a review finds a solution of each built-in challenge, and the flaws of cha
       JSON.stringify(changes),
     );
 });
+
+test("a rule that is right only for three and five replicas fails", () => {
+  const answer = "copies == (replicas + 1) / 2 && entryTerm == currentTerm";
+  const result = checkAnswer({ challenge: named("commit-an-entry"), student: "Ada", answer });
+  assert.match(
+    result.kind === "failed" ? result.goals[0]!.sentence : result.kind,
+    /does not hold for .*replicas = [2468]/,
+  );
+});

@@ -44,11 +44,11 @@ vary: { load.kv: [0.01, 20], steps.0.fault: [kill, pause] }\nrepeat: 2`);
   }
 });
 
-test("a leader that outlasts a delay is never replaced, and causes no outage", async () => {
+test("a leader that outlasts a delay shows only a lower bound of the failover, and causes no outage", async () => {
   const {
     runs: [run],
   } = await simulate(`${failover}\nload: { kv: 20 }
 steps: [{ fault: delay, ms: 1, target: leader of Items, for: 2s }]`);
-  assert.deepEqual(run?.never, ["failoverMs"]);
-  assert.ok(run.measures.writeOutageMs! < 200);
+  assert.deepEqual([run?.never, run?.atLeast, Math.round(run?.measures.failoverMs ?? 0)], [[], ["failoverMs"], 2_000]);
+  assert.ok(run!.measures.writeOutageMs! < 200);
 });

@@ -260,6 +260,18 @@ scenario("new streams and insights are listed through the other router at once",
   assert.deepEqual((await cloudWatch(2, "DescribeInsightRules", {})).InsightRules, []);
 });
 
+scenario("Contributor Insights counts a request once, however often it is asked", async () => {
+  const { TableName } = await newTable("counted", onDemand);
+  await dynamoDb(1, "UpdateContributorInsights", { TableName, ContributorInsightsAction: "ENABLE" });
+  const [{ Name: RuleName }] = (await cloudWatch(1, "DescribeInsightRules", {})).InsightRules;
+  for (const expected of [1, 2, 3]) {
+    await dynamoDb(1, "PutItem", { TableName, Item: { id: { S: "hot" } } });
+    const range = { StartTime: 0, EndTime: 4e9, Period: 60 };
+    assert.equal((await cloudWatch(1, "GetInsightRuleReport", { RuleName, ...range })).AggregateValue, expected);
+  }
+  await dynamoDb(1, "UpdateContributorInsights", { TableName, ContributorInsightsAction: "DISABLE" });
+});
+
 scenario("a Kinesis stream keeps its shard-level metrics", async () => {
   const StreamName = "monitored";
   await kinesis(1, "CreateStream", { StreamName, ShardCount: 1 });

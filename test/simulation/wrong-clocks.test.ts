@@ -69,6 +69,38 @@ for (const node of nodes) {
   });
 }
 
+for (const lateMs of [900, 3000, 20_000]) {
+  for (const first of ["node-1", "node-2"]) {
+    story(
+      `a restore lacks the writes that follow a suspension, if ${first} wakes ${lateMs} ms before the others`,
+      async (shop) => {
+        const { world } = shop;
+        await shop.call("UpdateContinuousBackups", withRecovery);
+        await world.sleep(5000);
+        // The monotonic clock of a suspended machine stands still, and its time of day jumps when it wakes.
+        const clocks = nodes.map((node) => world.clockOf(node)!);
+        for (const node of nodes) world.pause(node);
+        for (const clock of clocks) clock.setDrift(-0.9999);
+        await world.sleep(20_000);
+        const second = Math.floor(world.wallNow() / 1000);
+        await world.sleep(10_000);
+        const writing = shop.write("late");
+        await world.sleep(200);
+        for (const clock of clocks) {
+          clock.setDrift(0);
+          clock.offsetMs -= clock.aheadMs;
+        }
+        world.resume(first);
+        await world.sleep(lateMs);
+        for (const node of nodes) if (node !== first) world.resume(node);
+        await writing;
+        await world.sleep(8000);
+        assert.deepEqual([await restored(shop, second), await restored(shop)], ["old", "late"].map(textsOf));
+      },
+    );
+  }
+}
+
 story("a clock that jumps while another node is down leaves every second restorable", async (shop) => {
   await shop.call("UpdateContinuousBackups", withRecovery);
   shop.world.crashNode("node-3");

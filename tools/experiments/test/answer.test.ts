@@ -83,6 +83,10 @@ for (const [values, predicate, note] of [
   });
 }
 
+test("the answer of a stopped experiment ends at the last value that has run", () => {
+  assert.match(resultsOf(rates, around(10, 20, 30)).answer ?? "", /^From 1 to 3 requests per second, .* 30 ms at 3\.$/);
+});
+
 /** Answers a file from the central values of each measure at its points. */
 function answerFor(file: string, centres: Partial<Record<MeasureName, number[]>>, failing: number[] = []) {
   const experiment = plan(`${file}${file.includes("load:") ? "" : "\nload: { kv: 1 }"}\nrepeat: 3`);

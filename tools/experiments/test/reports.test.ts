@@ -225,3 +225,18 @@ test("a legend shows a character that would reverse its text or control a termin
   assert.match(html, /<p class="legend">.*a\\u202eb\\u009bc/);
   assert.doesNotMatch(html, /[\u202e\u009b]/);
 });
+
+test("a pass says which recorded values and which failures of a script it does not count", () => {
+  const asserted = plan(
+    `load: { script: a.mjs }\nsteps: [{ fault: kill, target: node-1, for: 1s }]\nassertions: [script.stale.sum: 0]`,
+  );
+  const notesWith = (at: number): string => {
+    const values = [{ name: "stale", value: 1, at: record.times.measuredFrom + at }];
+    return judgeRun({ ...point, assertions: asserted.points[0]!.assertions }, { ...record, values }).notes.join();
+  };
+  assert.match(notesWith(-1), /script.stale.sum leaves out the values that were recorded before the first step/);
+  assert.doesNotMatch(notesWith(0), /leaves out/);
+  for (const hasCheck of [true, false]) {
+    assert.match(summarize(experiment, [{ ...run, hasCheck }]).summary, /only prints does not count/);
+  }
+});

@@ -245,6 +245,8 @@ export interface ExploreAttempt {
   readonly reason: string | null;
   /** Present on an untested fault that cannot affect its call, or whose result is already known. */
   readonly isNeedless?: true;
+  /** Present on a fault that was set aside because only the user can tell whether the application handled it. */
+  readonly needsReview?: true;
 }
 
 /** A rule by which runs that differ from the clean runs were no findings. */
@@ -297,6 +299,8 @@ export interface ExploreReport {
   readonly masked: readonly string[];
   /** How the search was adapted to the program, and what it could not check. */
   readonly notes: readonly string[];
+  /** With `since`: the changed files on no call's stack, if that option has left out a call that they may affect. */
+  readonly unreachedFiles?: readonly string[];
   /** The AWS hosts that a command tried to reach. */
   readonly refusedHosts: readonly string[];
   /** How often the command was started. */

@@ -14,6 +14,7 @@ import { resolve } from "node:path";
 import { TemporaryFolderError } from "@azimuth/foundation/disk/real-temporary-folder.ts";
 import { refusalText } from "@azimuth/harness/guard/diagnosis.ts";
 import { GuardError } from "@azimuth/harness/guard/guard.ts";
+import { directText, OutsideHosts, outsideText, refusalDoubtText } from "@azimuth/harness/guard/outside-hosts.ts";
 import type { TableSetup } from "@azimuth/harness/tables/table-setup.ts";
 import { TemplateError } from "@azimuth/harness/templates/template-error.ts";
 import { Ending } from "@azimuth/harness/sleep.ts";
@@ -37,7 +38,7 @@ import { coverageText, entriesText, stopReasons, suspectsOf } from "./report/wor
 import { Budget } from "./sandbox/budget.ts";
 import { testShapeLength } from "@azimuth/problems/calls/call-log.ts";
 import { Sandbox, sdkAttempts } from "./sandbox/sandbox.ts";
-import { addBuiltFiles, changesSince, type Changes } from "./search/changed-files.ts";
+import { addBuiltFiles, changesSince, findUnreachedFiles, type Changes } from "./search/changed-files.ts";
 import { countFaults } from "./search/evaluation.ts";
 import { Findings } from "./search/findings.ts";
 import { runFirst } from "./search/first-run.ts";
@@ -84,7 +85,11 @@ class Exploration {
   readonly #counts = { runs: 0 };
   #accepted: readonly AcceptedEntry[] = [];
   readonly #guarded = { warnings: new Set<string>(), refusedHosts: new Set<string>() };
+  readonly #repetition = { outside: new OutsideHosts(), isRepeating: false };
+  /** The reason for which the search has stopped repeating the program's calls. */
+  #directConnection: string | undefined;
   #changes: Changes | undefined;
+  #unreachedFiles: readonly string[] = [];
   #tables: readonly TableSetup[] = [];
   #search: ScriptSearch | SuiteSearch | undefined;
   /** The budget that the latest estimate has advised. The summary never advises less. */
@@ -96,7 +101,7 @@ class Exploration {
     this.#deps = deps;
     this.#request = request;
     this.#budget = new Budget(deps.clock, () => this.#stop("budget"));
-    this.#findings = new Findings(request.onFinding);
+    this.#findings = new Findings(request.onFinding, () => this.#repetition.outside.suspects.length > 0);
   }
 
   async run(): Promise<ExploreReport> {
@@ -119,7 +124,7 @@ class Exploration {
       this.#stopping.end();
       await Promise.allSettled(this.#sandboxes.map(async (sandbox) => (await sandbox).close()));
     }
-    return this.#report(error, clock.now() - began);
+    return this.#report(this.#directConnection ?? error, clock.now() - began);
   }
 
   async #explore(): Promise<void> {
@@ -135,7 +140,8 @@ class Exploration {
     this.#progress("baseline", "clean run");
     const keepsGoing = mayBeSuiteSearch(this.#request, plan);
     const first = await runFirst(runner, { ...mode, keepsGoing });
-    this.#followBuiltFiles(first.outcome.execution.calls);
+    this.#repetition.isRepeating = true;
+    this.#followChanges(first.outcome.execution.calls);
     if (!keepsGoing || (plan === undefined && !first.isTestSuite)) {
       return plan === undefined ? script.search(first) : script.replay(first, plan, isInteractive);
     }
@@ -152,8 +158,10 @@ class Exploration {
     return plan === undefined ? suite.search() : suite.replay(plan, isInteractive);
   }
 
-  #followBuiltFiles(calls: readonly Call[]): void {
-    const built = this.#changes === undefined ? [] : addBuiltFiles(this.#changes, calls);
+  #followChanges(calls: readonly Call[]): void {
+    if (this.#changes === undefined) return;
+    const built = addBuiltFiles(this.#changes, calls);
+    this.#unreachedFiles = findUnreachedFiles(this.#changes, calls);
     if (built.length === 0) return;
     this.#guarded.warnings.add(
       `--since counts these files as changed, because git does not know them: ${entriesText(
@@ -255,6 +263,11 @@ class Exploration {
       check,
       tables: this.#tables,
       guarded: this.#guarded,
+      repetition: this.#repetition,
+      onDirect: (connection) => {
+        this.#directConnection ??= `${directText("The program", connection)}.`;
+        this.#stopping.end();
+      },
       stopping: this.#stopping,
       times: this.#times,
       budget: this.#budget,
@@ -277,7 +290,7 @@ class Exploration {
   }
 
   #report(failure: string | null, durationMs: number): ExploreReport {
-    const { command, accept = false, faults, replay: id, since, shard, copies, env } = this.#request;
+    const { command, accept = false, faults, replay: id, since, shard, copies } = this.#request;
     const stopped = this.#stopped;
     const pending = stopped === "budget" ? stopReasons.budget : stopReasons.other;
     const summary = this.#search?.summary(pending) ?? emptySummary;
@@ -289,6 +302,8 @@ class Exploration {
     const hasNoCall = summary.suite === undefined ? faultCounts.planned === 0 : summary.coverage.length === 0;
     const isUnchanged = (since ?? shard) !== undefined && stopped === null && hasNoCall;
     let error = failure ?? (isUnchanged ? null : this.#shortfall(faultCounts, summary));
+    const refusal = this.#describeRefusal(failure);
+    error = refusal.error ?? error;
     const isRecorded = accept && error === null;
     if (isRecorded) {
       const isComplete = stopped === null && [faults, id, since, shard, copies].every((each) => each === undefined);
@@ -305,7 +320,8 @@ class Exploration {
       findings = findings.map((finding) => ({ ...finding, isAccepted: finding.level === "difference" }));
     }
     const refusedHosts = [...this.#guarded.refusedHosts];
-    const notes = [...this.#guarded.warnings, ...summary.notes];
+    const notes = [...[...this.#guarded.warnings].filter((each) => !failure?.includes(each)), ...summary.notes];
+    notes.unshift(...refusal.notes);
     // A finding is a verdict by itself.
     if (gaps.length > 0 && this.#request.minCoverage !== 0 && outcomeOf(findings, error).exitCode === 0) {
       error = [
@@ -315,12 +331,8 @@ class Exploration {
         "--min-coverage 0 accepts an incomplete search.",
       ].join(" ");
     } else if (failure === null) notes.unshift(...gaps, ...advice);
-    if (shard !== undefined) notes.push(`Only the call sites of shard ${shard} were searched.`);
     if (refusedHosts.length > 0) notes.unshift(refusalText(refusedHosts));
-    if (since !== undefined) notes.push(`Only calls from files that changed since ${since} were searched.`);
-    if (faultCounts.tried > 0 && env["AWS_MAX_ATTEMPTS"] === undefined) {
-      notes.push(`AWS_MAX_ATTEMPTS was set to ${sdkAttempts}, so that the SDKs that read it give up quickly.`);
-    }
+    notes.push(...this.#scopeNotes(faultCounts.tried > 0));
     const { coverage, masked, suite } = summary;
     return {
       version: 1,
@@ -333,6 +345,7 @@ class Exploration {
       sites,
       ...(suite && { suite }),
       masked,
+      ...(this.#unreachedFiles.length > 0 && { unreachedFiles: this.#unreachedFiles }),
       refusedHosts,
       faultCounts,
       tolerances: tolerancesOf(summary.tolerances),
@@ -343,6 +356,30 @@ class Exploration {
       overheadMs: Math.round(this.#times.overheadMs),
       ...(advice[0] !== undefined && { advice: advice[0] }),
     };
+  }
+
+  #scopeNotes(hasTriedFault: boolean): readonly string[] {
+    const [{ since, shard, env }, notes] = [this.#request, [] as string[]];
+    if (shard !== undefined) notes.push(`Only the call sites of shard ${shard} were searched.`);
+    if (since !== undefined) notes.push(`Only calls from files that changed since ${since} were searched.`);
+    if (this.#unreachedFiles.length > 0) {
+      notes.push(
+        `These changed files are on no call's stack: ${entriesText(this.#unreachedFiles)}. ` +
+          "If they can affect a call, search without --since.",
+      );
+    }
+    if (hasTriedFault && env["AWS_MAX_ATTEMPTS"] === undefined) {
+      notes.push(`AWS_MAX_ATTEMPTS was set to ${sdkAttempts}, so that the SDKs that read it give up quickly.`);
+    }
+    return notes;
+  }
+
+  /** Names the refused outside hosts in a note, or in an error if they may have caused a failure or a finding. */
+  #describeRefusal(failure: string | null): { error?: string; notes: readonly string[] } {
+    const { all, suspects } = this.#repetition.outside;
+    const isDoubtful = this.#findings.hasWithheld || (failure !== null && suspects.length > 0);
+    if (!isDoubtful) return { notes: all.length > 0 ? [outsideText(all)] : [] };
+    return { error: [`${refusalDoubtText} ${outsideText(all)}`, failure ?? []].flat().join("\n"), notes: [] };
   }
 
   /** Returns what the search should have covered, and has not. A replay covers only its own fault. */

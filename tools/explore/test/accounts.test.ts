@@ -247,3 +247,18 @@ test("the accounts of any suite balance, and a pass means that every call site o
     { seed: 61, numRuns: 25 },
   );
 });
+
+test("a test that is left out for a table that only emulators accept names the setting", async () => {
+  const definition = {
+    TableName: "Pets",
+    KeySchema: [{ AttributeName: "id", KeyType: "HASH" }],
+    AttributeDefinitions: [{ AttributeName: "id", AttributeType: "S" }],
+  };
+  const creates = { file: "a.js", name: "creates", body: (via: Via) => via().db("CreateTable", definition) };
+  const advice = /CreateTable for Pets was rejected as on DynamoDB: .*`lenient-tables: true`/;
+  const partly = await searchScripted([creates, { file: "a.js", name: "puts", body: puts("app.js:1") }], lost);
+  assert.match(partly.notes.join(), advice);
+  const wholly = await searchScripted([creates], lost);
+  assert.match(wholly.error ?? "", advice);
+  assert.doesNotMatch(wholly.notes.join(), advice);
+});

@@ -131,7 +131,7 @@ test("the summary of a partial search says what was tried, what was not, and whi
       "It did not try 10 faults that it had tried at other calls of the same call site. The untried calls may still fail. " +
       "To try all faults, allow about --budget 4min, or divide the search among machines with --shard. " +
       "Further failures would need more time. 2 call sites: 2 have only notes. " +
-      "No violation and no difference in 8 of 18 faults (44%): 11 runs in 105 s.",
+      "No violation and no difference in 8 of 18 faults (44%), with gaps (2 call sites to review): 11 runs in 105 s.",
   );
 });
 
@@ -190,7 +190,7 @@ test("two call sites of one line are listed with their operations", async () => 
 test("a search is called complete only if every call site has received its faults", async () => {
   assert.match(
     textOf(await searchScripted(repeats, errors)),
-    /^The search is complete: .*\nIt left out 15 faults at further calls .*\n.*\nNo violation and no difference: 2 faults tried/m,
+    /^The search is complete: .*\nIt left out 15 faults at further calls .*\n.*\nNo violation and no difference, with.*: 2 faults tried/m,
   );
   const red: ScriptedTest = { file: "a.js", name: "red", body: (via) => via("app.js:3").put("f"), end: "failed" };
   assert.doesNotMatch(

@@ -64,7 +64,7 @@ test("every rule has a full description and a help text", () => {
   const [lost, noFault] = runOf([withLine, withLine, { ...withLine, faults: [] }]).tool.driver.rules;
   assert.match(lost.fullDescription.text, /after this fault: the response is lost\.$/);
   assert.match(noFault.fullDescription.text, /no fault was injected/);
-  assert.equal(lost.help.text, "Add a condition.\n\nEach finding has a command that replays it.");
+  assert.match(lost.help.text, /^Add a condition\. Assumes: .*\n\nEach finding has a command that replays it\.$/);
 });
 
 test("the message links to every frame of the stack", () => {

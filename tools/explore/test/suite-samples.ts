@@ -168,7 +168,7 @@ export const suiteSamples: readonly SuiteSample[] = [
   {
     name: "a page with a limit, and one whose cursor a test sends back",
     faults: "short-page",
-    expected: { 1: "single-page", 2: "single-page, unread-page" },
+    expected: { 1: "single-page", 2: "single-page" },
     suite: {
       "a.js limited": async (at) => assert.equal((await at(1).call("Scan", { Limit: 9 }))["Count"], 4),
       "a.js whole": async (at) => assert.equal((await at(2).call("Scan", old))["Count"], 4),

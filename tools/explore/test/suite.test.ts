@@ -1,6 +1,7 @@
 // The search of whole test suites.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { Findings } from "../src/search/findings.ts";
 import { exploreHtml } from "../src/report/explore-html.ts";
 import { findingText, summaryText } from "../src/report/explore-text.ts";
 import { shrink } from "../src/search/confirm.ts";
@@ -92,6 +93,15 @@ test("a test's own read gets no fault, reading one's own write is a note, and a 
     report.sites.map(({ line }) => line),
     [2, 4],
   );
+});
+
+test("a finding that several tests share says only of the first that it does not notice", async () => {
+  const suite: Suite = { "a.js adds": async (at) => void (await at(2).update("ADD #n :1")) };
+  const [finding = assert.fail()] = (await search(suite, { faults: ["lost-response"] })).findings;
+  assert.match(finding.summary, / The test does not notice\.$/);
+  const findings = new Findings(undefined);
+  for (const tests of [finding.tests ?? [], ["test/a.js::counts"]]) findings.add({ ...finding, tests });
+  assert.match(findings.byKey.get(finding.key)?.summary ?? "", / The first test does not notice; the others may\.$/);
 });
 
 test("a write that a stale read prevents is a finding only if the test does not notice", async () => {
@@ -246,7 +256,7 @@ test("a test that passes on the first page alone is noted", async () => {
   const report = await search({ "a.js lists": (at) => at(1).call("Scan", old) }, { faults: ["short-page"] });
   assert.deepEqual(
     [findingsOf(report), report.tolerances.find(({ name }) => name === "unread-page")?.subjects],
-    [[], ["app.js:1"]],
+    [[], ["app.js:1 after short-page in test/a.js::lists"]],
   );
   assert.deepEqual(
     report.sites.map(({ result }) => result),

@@ -208,3 +208,17 @@ test("writes that pile up on one item are checked while nobody reads it, and the
   assert.equal(verdict, "unknown");
   assert.match(sentences.join(" "), /Not decided: hot, because/);
 });
+
+test("the verdict counts the reads that it leaves out for their projection", async () => {
+  const { send, verdict } = await bench();
+  await send(put("cart", 1));
+  for (const read of strongReadsOf("cart")) await send(read);
+  assert.doesNotMatch(verdict(), /Left out/);
+  const Key = { id: { S: "cart" } };
+  await send(call("GetItem", { TableName, Key, ProjectionExpression: "v" }));
+  await send(statement("SELECT v FROM Things"));
+  await send(call("BatchGetItem", { RequestItems: { Things: { Keys: [Key], ProjectionExpression: "v" } } }));
+  await send(call("TransactGetItems", { TransactItems: [{ Get: { TableName, Key, ProjectionExpression: "v" } }] }));
+  await send(call("Scan", { TableName, Select: "COUNT" }));
+  assert.match(verdict(), /^ok .*Left out: 5 reads without whole items/);
+});

@@ -21,3 +21,16 @@ test("a duration that varies in the script's own copy shows no state, even if it
 test("a longer list beside a varying value shows state", async () => {
   assert.equal(await differs([5, 6, 7, 8, 9].map((ms) => ({ ms, sent: ms === 8 ? ["a"] : [] }))), true);
 });
+
+test("a check that is repeated for only some of the clients gets a note", async () => {
+  const notesWith = async (clients: number[]): Promise<string> => {
+    const state = new HiddenState<number>({
+      using: (_, work) => work(),
+      repeat: async (work) => ({ value: await work(), attempts: 0, writes: 0 }),
+    });
+    assert.equal(await state.repeatCheck(clients, async () => true), "passed");
+    return state.notes.join();
+  };
+  assert.equal(await notesWith([1, 2, 3, 4]), "");
+  assert.match(await notesWith([1, 2, 3, 4, 5]), /the copies of only 4 clients/);
+});

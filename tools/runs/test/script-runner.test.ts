@@ -15,6 +15,7 @@ type Action = (call: (isAnswered?: boolean) => Promise<unknown>, number: number)
 
 const modulesOf = (script: Partial<LoadScript>): ScriptModules => ({
   copiedFiles: [],
+  notes: [],
   importScript: async () => script,
   async startClient() {},
   beginLoad() {},

@@ -22,7 +22,20 @@ interface Register {
   readonly v?: { readonly N: string };
 }
 
-const valueOf = (body: Record<string, unknown>): unknown => itemOf<Register>(body)?.v?.N ?? null;
+const valueOf = (body: Record<string, unknown>): string | null => itemOf<Register>(body)?.v?.N ?? null;
+
+/** Reads a register and records the read. Returns its value, or undefined if the read failed. */
+export async function readRegister(
+  context: WorkloadContext,
+  client: Client,
+  table: string,
+  key: string,
+): Promise<string | null | undefined> {
+  const open = context.history.invoke(client.name, "read", null, key);
+  const result = await client.call("GetItem", { TableName: table, Key: { id: { S: key } }, ConsistentRead: true });
+  record(context, open, result, valueOf);
+  return result.kind === "ok" ? valueOf(result.body) : undefined;
+}
 
 /** With `conditional` there are compare-and-set updates, checked by a search; otherwise zones.ts checks the history. */
 export function createRegistersWorkload(conditional: boolean): Workload {
@@ -40,10 +53,8 @@ export function createRegistersWorkload(conditional: boolean): Workload {
     const value = String(++lastValue);
     const choice = random.next();
     if (choice < readShare) {
-      const open = history.invoke(client.name, "read", null, key);
-      const result = await client.call("GetItem", { TableName: name, Key, ConsistentRead: true });
-      record(context, open, result, valueOf);
-      if (result.kind === "ok") seen.set(key, valueOf(result.body) as string | null);
+      const read = await readRegister(context, client, name, key);
+      if (read !== undefined) seen.set(key, read);
     } else if (!conditional || choice < (1 + readsOfWriters) / 2) {
       const open = history.invoke(client.name, "write", value, key);
       const result = await client.call("PutItem", { TableName: name, Item: { ...Key, v: { N: value } } });

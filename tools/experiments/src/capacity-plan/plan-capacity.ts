@@ -41,6 +41,8 @@ export interface CapacityPoint extends AnyPoint {
   /** The reading in which the table already has its load, if that is possible but not assumed. */
   readonly asExisting: Reading | undefined;
   readonly premises: readonly Premise[];
+  /** The longest period over which a rate is an average. The model's own step is a second. */
+  readonly averagedSeconds: number;
   /** Sentences on what the experiment does not give, and was inferred from the sample or assumed. */
   readonly inferred: readonly string[];
   readonly warnings: readonly string[];
@@ -156,6 +158,7 @@ async function planPoint(point: PointSpec, design: Design, once: ReadOnce): Prom
     heavier: heavierReadings(loads, plan, past, scaling.lower),
     asExisting: past.older,
     premises: missing.premises,
+    averagedSeconds: Math.max(1, ...rates.map(({ averagedSeconds = 1 }) => averagedSeconds)),
     inferred: [
       ...keyLines(plan),
       ...tableLines(plan, input),

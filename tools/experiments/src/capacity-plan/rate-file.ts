@@ -32,6 +32,8 @@ export interface Rate {
   readonly stepSeconds?: number;
   /** The period of the sum, if the file has only one. */
   readonly singleSumSeconds?: number | undefined;
+  /** The period over which each of the file's values is an average. */
+  readonly averagedSeconds?: number;
   /** The sentences on how the file was read. */
   readonly inferred?: string;
 }
@@ -106,6 +108,7 @@ function rateOf(series: Series, spec: RateFile): Rate {
     inferred,
     ...(hasSums && assumptionsOf(series, spec, perMs / 1_000)),
     startMs: series.startMs,
+    averagedSeconds: (hasSteps ? valueMs : perMs) / 1_000,
     incompleteFile: series.isIncomplete ? spec.file : undefined,
     partialMetric: isMetric && !isOfTable ? partialMetric.exec(label)?.[0] : undefined,
   };

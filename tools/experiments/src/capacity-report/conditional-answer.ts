@@ -6,7 +6,7 @@ import { valueText } from "@azimuth/runs/measures/units.ts";
 import { rankPlacements } from "@azimuth/simulation/capacity-model/rank-placements.ts";
 import type { ModelInput } from "@azimuth/simulation/capacity-model/types.ts";
 import type { HeavierReadings } from "../capacity-plan/heavier-readings.ts";
-import { shareText } from "../capacity-plan/input-text.ts";
+import { secondsText, shareText } from "../capacity-plan/input-text.ts";
 import type { CapacityPoint } from "../capacity-plan/plan-capacity.ts";
 import type { Alternative, Condition, Reading } from "../capacity-plan/readings.ts";
 import { allClear, answerOf, type Answer } from "./answer.ts";
@@ -58,12 +58,22 @@ export function answerPoint(point: CapacityPoint, seed: number) {
     causes,
     verdict,
     dependsOn: [...new Set(findings.flatMap(({ fields }) => fields))],
-    answer: [...new Set(findings.flatMap(({ sentences }) => sentences))],
+    answer: [
+      ...new Set(findings.flatMap(({ sentences }) => sentences)),
+      ...(isClear(run) && point.averagedSeconds > 1 ? [averagesText(point.averagedSeconds)] : []),
+    ],
   };
   const worst = [run, lucky, unlucky, ...risks.map((risk) => risk.run)].reduce((one, other) =>
     throttledShare(other.periods) > throttledShare(one.periods) ? other : one,
   );
   return { run, worst, answer: result };
+}
+
+function averagesText(seconds: number): string {
+  return (
+    `This holds for averages over ${secondsText(seconds)}, which are all that the rates show. ` +
+    "A shorter burst may be throttled."
+  );
 }
 
 function judgeAllClear(point: CapacityPoint, runs: PlacedRuns, answer: readonly string[]): Judgement {

@@ -36,5 +36,7 @@ export function modelledLines({ points }: Results): readonly string[] {
       "avoids a router that is shifted or that reports a slow zone. The clients of a script prefer their own zone.",
     "Clients, routers, reads from the disk and the start of a process take no time. There are no compactions, " +
       "garbage collections or scrubs.",
+    "An election costs only its messages and syncs, so a real failover takes longer. AWS's load balancers need ten " +
+      "seconds or more to remove a silent router.",
   ];
 }

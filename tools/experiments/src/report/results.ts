@@ -83,12 +83,15 @@ const usualMeasures: readonly MeasureName[] = [
   "replicaBalance",
 ];
 const usualMeasuresMax = 5;
+const printedText = "A failure that the script only prints does not count.";
 
 export function summarize(experiment: Experiment, finished: readonly FinishedRun[]): Results {
   // A leader that outlasts a mild fault is rarely the subject of an experiment.
   const occurring = usualMeasures.filter((name) =>
-    finished.some(
-      (run: AnyRun) => (run.measures[name] ?? 0) > 0 || (name !== "failoverMs" && run.never.includes(name)),
+    finished.some((run: AnyRun) =>
+      name === "failoverMs"
+        ? (run.measures[name] ?? 0) > 0 && !run.atLeast.includes(name)
+        : (run.measures[name] ?? 0) > 0 || run.never.includes(name),
     ),
   );
   const isOfSearch = experiment.points.some(isSearch);
@@ -180,10 +183,12 @@ function summaryOf({ points }: Experiment, runs: readonly FinishedRun[]): string
   if (points.every(({ load }) => load === undefined)) return `${runsText(runs.length)} finished, without a load.`;
   if (runs.some(({ hasCheck }) => hasCheck === false)) {
     const checker = points.some(isSearch) ? "only its own assertions have" : "nothing has";
-    return `${runsText(runs.length)} finished. The script exports no check, so ${checker} checked its data.`;
+    const unchecked = `The script exports no check, so ${checker} checked its data.`;
+    return `${runsText(runs.length)} finished. ${unchecked} ${printedText}`;
   }
   const checks = runs.filter(({ hasCheck }) => hasCheck).length;
-  if (checks > 0) return `The script's check passed in ${runsText(checks)}. Nothing else has checked its data.`;
+  if (checks > 0)
+    return `The script's check passed in ${runsText(checks)}. Nothing else has checked its data. ${printedText}`;
   if (keys === 0) return `The load's invariants held in ${runsText(runs.length)}.`;
   const checked = `${runsText(runs.length)} read back ${keys} written keys`;
   return `${loss}No ${destroyed === 0 ? "acknowledged" : "other"} write was lost: ${checked}.`;

@@ -1,11 +1,13 @@
 // Reduces the record of a run to its result: the outcome of its checks, its measures and its timeline.
 import { judgeRecord } from "@azimuth/drills/judge/judge-record.ts";
+import { isBound } from "@azimuth/drills/spec/drill.ts";
 import { withoutUndefined } from "@azimuth/runs/file/yaml-fields.ts";
 import { profileOf } from "@azimuth/runs/loads/all-loads.ts";
 import type { LoadAudit } from "@azimuth/runs/loads/load.ts";
 import type { CheckedAssertion } from "@azimuth/runs/measures/checked-assertion.ts";
 import { nothingMeasured } from "@azimuth/runs/measures/measure-record.ts";
 import { recoveredForMs } from "@azimuth/runs/measures/request-measures.ts";
+import { steadyValueNotes } from "@azimuth/runs/measures/script-measures.ts";
 import type { Sample } from "@azimuth/runs/record/run-record.ts";
 import { failureSentence } from "@azimuth/runs/script/script-failure.ts";
 import { hasSteps, isSearch, type Point } from "../plan/experiment.ts";
@@ -130,7 +132,7 @@ function problemsOfAudit(audit: LoadAudit | undefined): readonly string[] {
   return [`The load's invariants ${audit.isUntested ? "are untested" : "do not hold"}: ${audit.message}.`];
 }
 
-function notesOf({ cluster, load, nodeSteps }: Point, record: SimulatedRun): readonly string[] {
+function notesOf({ cluster, load, nodeSteps, assertions }: Point, record: SimulatedRun): readonly string[] {
   const {
     partitions: { samples },
     times,
@@ -165,6 +167,10 @@ function notesOf({ cluster, load, nodeSteps }: Point, record: SimulatedRun): rea
       "No replica moved to a new node, because the placement is ring or its zone had too few replicas to share.",
     ...profileOf(load).notes,
     ...(record.audit?.notes ?? []),
+    ...steadyValueNotes(
+      assertions.filter(isBound).map(({ measure }) => measure),
+      record,
+    ),
     failsAtEnd && "Requests were still failing when the load ended.",
   ].filter(isText);
 }

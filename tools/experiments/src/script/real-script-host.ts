@@ -78,6 +78,7 @@ export class ScriptHost {
   }
 
   readonly findUnpassedTest: TestWatch["findUnpassed"] = () => this.#tests?.findUnpassed();
+  readonly runExitListeners: TestWatch["runExitListeners"] = () => this.#tests?.runExitListeners();
 
   /** Returns a clause if the script has done something for which the process can serve no other run. */
   async end(): Promise<string | undefined> {

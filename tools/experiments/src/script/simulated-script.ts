@@ -62,6 +62,7 @@ export class SimulatedScript implements ScriptLoad {
         modules: host.openModules(path, this.#log, shared),
         onStart,
         findUnpassedTest: host.findUnpassedTest,
+        runExitListeners: host.runExitListeners,
         onBug: (error) => void (world.failure ??= error),
         stopAt: onError === "fail" ? (failure) => void (world.failure ??= new ScriptStop(failure)) : undefined,
         whenResumed: (life) =>

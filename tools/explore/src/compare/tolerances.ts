@@ -59,6 +59,8 @@ export const reviewed: readonly string[] = [
   "handled-error",
   "unnoticed-error",
   "ignored-conflict",
+  "rejected-retry",
+  "unread-page",
 ] satisfies ToleranceName[];
 
 export interface AppliedTolerance {

@@ -31,7 +31,7 @@ export interface GradeDeps extends TestbedDeps {
 export interface GradeRequest {
   readonly name: ExerciseName;
   readonly program: ProgramSpec;
-  /** Whether the remaining scenarios are played after one has failed. */
+  /** Whether the remaining scenarios are played after one has failed, unless the first failed without a fault. */
   readonly keepsGoing: boolean;
   onResult(result: ScenarioResult): void;
 }
@@ -86,7 +86,10 @@ export async function grade(
       const result = await search(deps, testbed, scenario);
       results.push(result);
       onResult(result);
-      if (result.kind === "failed" && !keepsGoing) break;
+      if (result.kind !== "failed") continue;
+      // A program that does not work at all, such as a constant reply, would pass a later scenario by accident.
+      const isBroken = results.length === 1 && result.failure.faults.length === 0;
+      if (isBroken || !keepsGoing) break;
     }
   } catch (thrown) {
     const isExpected =

@@ -29,6 +29,7 @@ import {
   uncheckedTitle,
   type ReportOptions,
 } from "./wording.ts";
+import { assumptionText } from "./assumptions.ts";
 import { exerciseFor } from "./solutions.ts";
 
 type Group = readonly [ExploreFinding, ...ExploreFinding[]];
@@ -154,6 +155,7 @@ function groupHtml([finding, ...others]: Group, position: number, { replayComman
     ["Printed", printed.length === 0 ? "" : markup`<div class="item">${printed}</div>`],
     ["Output", outputHtml(finding.output)],
     ["Check", outputHtml(finding.checkOutput)],
+    ["Assumes", assumptionText(finding)],
     ["Example", exercise === undefined ? "" : pre(solutionCommand(exercise))],
     ["Replay", pre(replayCommand(finding.id))],
     ["Similar", pre(finding.sameEffect.join("\n"))],

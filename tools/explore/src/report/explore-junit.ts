@@ -1,9 +1,11 @@
 // Writes the report of a fault search as JUnit XML: a test case for each fault at each call. A run fails if it is a
-// finding that has not been accepted, and is skipped if it is untested or could not have shown a difference.
+// finding that has not been accepted, and is skipped if it is untested, could not have shown a difference or
+// is listed for review.
 import { junitXml, type JunitCase } from "@azimuth/problems/junit-xml.ts";
 import type { ExploreFinding, ExploreReport } from "../explore-types.ts";
 import { findingText } from "./explore-text.ts";
-import { attemptName, faultsText, hasVerdict, uncheckedLines, uncheckedTitle, type ReportOptions } from "./wording.ts";
+import { hasVerdict } from "./gaps.ts";
+import { attemptName, faultsText, uncheckedLines, uncheckedTitle, type ReportOptions } from "./wording.ts";
 
 export function exploreJunit(report: ExploreReport, options: ReportOptions): string {
   const { command, findings, coverage, error, durationMs } = report;
@@ -18,7 +20,7 @@ export function exploreJunit(report: ExploreReport, options: ReportOptions): str
       .filter(({ result }) => result !== "violation" && result !== "difference")
       .map((attempt): JunitCase => ({
         name: `${attemptName(attempt)} at call ${call.number}, ${call.title} (${attempt.id})`,
-        skipped: hasVerdict(attempt) ? undefined : (attempt.reason ?? "untested"),
+        skipped: hasVerdict(attempt) && attempt.needsReview !== true ? undefined : (attempt.reason ?? "untested"),
       })),
   );
   const lines = uncheckedLines(report);

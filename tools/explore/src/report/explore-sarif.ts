@@ -2,6 +2,7 @@
 // at its test's file.
 import { problemsSarif, type SarifProblem } from "@azimuth/problems/sarif.ts";
 import type { ExploreFinding, ExploreReport } from "../explore-types.ts";
+import { assumptionText } from "./assumptions.ts";
 import { faultsText, type ReportOptions } from "./wording.ts";
 
 export interface SarifOptions extends ReportOptions {
@@ -22,10 +23,11 @@ function problemOf(finding: ExploreFinding, { replayCommand, isFile }: SarifOpti
   const { id, key, level, summary, fix, faults, stack, tests = [], isAccepted } = finding;
   const { kind = "no-fault", description: fault, call } = faults.at(-1) ?? {};
   const site = call?.site?.file ? { file: call.site.file, line: call.site.line ?? 1 } : undefined;
+  const assumption = assumptionText(finding);
   return {
     key,
     kind,
-    fix,
+    fix: assumption === "" ? fix : `${fix} Assumes: ${assumption}`,
     isAccepted,
     check: replayCommand(id),
     level: level === "violation" ? "error" : "warning",

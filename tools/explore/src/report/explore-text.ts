@@ -5,17 +5,18 @@ import { padded, widestOf } from "@azimuth/harness/report/columns.ts";
 import { painter } from "@azimuth/harness/report/terminal-colours.ts";
 import { solutionCommand } from "@azimuth/harness/exercise-catalog.ts";
 import type { ExploreAttempt, ExploreCall, ExploreFinding, ExploreReport } from "../explore-types.ts";
+import { assumptionText } from "./assumptions.ts";
 import { outputExcerpt } from "./output-excerpt.ts";
 import { partialSearch } from "./partial-search.ts";
 import { raceSections } from "./race-report.ts";
 import { reviewLines, reviewTitle } from "./review.ts";
+import { hasVerdict } from "./gaps.ts";
 import {
   absentText,
   attemptName,
   completeLines,
   effortText,
   faultsText,
-  hasVerdict,
   placeText,
   reasonsFor,
   resultText,
@@ -104,6 +105,7 @@ export function findingText(finding: ExploreFinding, { colour, replayCommand }: 
         .map((frame) => `${frame.file}:${frame.line}  ${frame.function ?? ""}`),
     ],
     ["Fix", wrapped(finding.fix)],
+    ["Assumes", wrapped(assumptionText(finding))],
     ["Example", exercise === undefined ? [] : [solutionCommand(exercise)]],
     ["Replay", [replayCommand(finding.id)]],
   ];

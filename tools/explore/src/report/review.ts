@@ -1,4 +1,4 @@
-// The list for review: errors that the application handled, where the search cannot tell whether it did so correctly.
+// The list for review: faults that the application survived or handled, perhaps wrongly. The search cannot tell.
 // They do not fail the search, and their call sites do not count as survived.
 import { visible } from "@azimuth/foundation/text/words.ts";
 import { shortened } from "@azimuth/harness/data/item.ts";
@@ -10,10 +10,12 @@ const messageLengthMax = 200;
 const remarkByTolerance: Readonly<Record<string, string>> = {
   "unnoticed-error": " (the test passed)",
   "ignored-conflict": " after race (a second request made the write fail, and the test passed)",
+  "rejected-retry": " (the retry failed its own condition, and the test passed; is that reported as a refusal?)",
+  "unread-page": " (the next page was not read, and the test passed; are all items needed?)",
 };
 
 export const reviewTitle =
-  "To review: errors that the search did not find in the test's result. Does the application hide them?";
+  "To review: faults that the search cannot judge. Does the application hide an error, or skip a page?";
 
 /** Returns one entry. The message is empty if the test passed or gave none. */
 export function reviewText(place: string, kind: ExploreFaultKind, test: { id: string; message: string }): string {

@@ -3,7 +3,8 @@
 import { joined, markup, type Content } from "@azimuth/foundation/text/markup.ts";
 import { countText } from "@azimuth/foundation/text/words.ts";
 import type { ExploreReport, ExploreSite } from "../explore-types.ts";
-import { hasVerdict, placeText, sitesText } from "./wording.ts";
+import { hasVerdict } from "./gaps.ts";
+import { placeText, sitesText } from "./wording.ts";
 
 const sitesMax = 1_000;
 const unplanned = "No fault was planned here, because no passing test makes a call to which one applies.";

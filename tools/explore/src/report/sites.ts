@@ -3,7 +3,8 @@ import type { ExploreAttempt, ExploreCall, ExploreOptions, ExploreSite } from ".
 import { raceKinds } from "../races/plan-races.ts";
 import type { SearchSummary } from "../search/search-context.ts";
 import { unplannedFaults } from "./unplanned.ts";
-import { hasVerdict, isUnconfirmed, stopReasons } from "./wording.ts";
+import { hasVerdict } from "./gaps.ts";
+import { isUnconfirmed, stopReasons } from "./wording.ts";
 
 const linesAround = 4;
 const lineLengthMax = 200;

@@ -1,16 +1,24 @@
 // Says which faults can occur at a call site but were not planned for it, and what each of them needs.
 import { isEventual, isItemCall, type Call } from "@azimuth/problems/calls/call.ts";
 import type { ExploreFaultKind, ExploreSite } from "../explore-types.ts";
-import { isRangeRead } from "@azimuth/problems/faults/pages.ts";
+import { isFiltered, isRangeRead, namesWholeKey } from "@azimuth/problems/faults/pages.ts";
+
+export const notSelected = "not selected";
 
 const isWrite = (call: Call): boolean => isItemCall(call) && call.access === "write";
+const mayEndEarly = (call: Call): boolean =>
+  isRangeRead(call) && !namesWholeKey(call) && (call.request["Limit"] !== 1 || isFiltered(call));
 const mayExpire = ({ access, tables }: Call): boolean => access === "read" && tables.some((each) => each.ttlAttribute);
 
 /** The faults that are reported. Variants of these, such as throttling for `errors`, are left out. */
 const requirements: readonly (readonly [ExploreFaultKind, canOccur: (call: Call) => boolean, needs: string])[] = [
   ["partial-batch", ({ operation }) => operation.startsWith("Batch"), "a batch of several items"],
-  ["short-page", isRangeRead, "a result of several items that is not cut off by its Limit"],
-  ["stale-read", isEventual, "an earlier write of the item in the same script or test, or in a suite a later write"],
+  ["short-page", mayEndEarly, "a result of several items that is not cut off by its Limit"],
+  [
+    "stale-read",
+    isEventual,
+    "an earlier write of the item by the application in the same script or test, or in a suite a later write",
+  ],
   ["early-expiry", mayExpire, "a result with an item that has yet to expire"],
   ["lost-response", isWrite, "a write that succeeds"],
   ["race", isWrite, "one of the first writes of a sequential operation that reads what it writes"],
@@ -30,6 +38,6 @@ export function unplannedFaults(
     .filter(([kind, canOccur]) => !planned.has(kind) && calls.some(canOccur))
     .map(([kind, , needs]) => ({
       kind,
-      reason: selected?.includes(kind) === false ? "not selected" : `not planned, because it needs ${needs}`,
+      reason: selected?.includes(kind) === false ? notSelected : `not planned, because it needs ${needs}`,
     }));
 }

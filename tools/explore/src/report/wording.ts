@@ -11,6 +11,7 @@ import type {
   ExploreSite,
 } from "../explore-types.ts";
 import { notCompared } from "../search/evaluation.ts";
+import { gapsOf } from "./gaps.ts";
 
 export interface ReportOptions {
   /** Returns the command line that replays the run with this id. */
@@ -31,11 +32,6 @@ export const unconfirmedReasons = {
 export const suspectsTitle = "Suspected bugs: the search stopped before it could confirm them";
 
 export const uncheckedTitle = "Faults that were not planned, or could not have shown a difference";
-
-/** Returns whether the fault was tried in a run that could have shown a difference. */
-export function hasVerdict({ result, reason }: Pick<ExploreAttempt, "result" | "reason">): boolean {
-  return result !== "untested" && (result !== "passed" || reason === null);
-}
 
 /** Returns one sentence for each reason why call sites were not checked for faults. */
 export function uncheckedLines({ sites }: ExploreReport): readonly string[] {
@@ -78,7 +74,9 @@ export function attemptsOf({ coverage }: ExploreReport): readonly ExploreAttempt
 export function resultText(report: ExploreReport): string {
   const { faultCounts, outcome } = report;
   const isPartial = outcome !== "error" && faultCounts.tried < faultCounts.planned && !isComplete(report);
-  return `${outcomeText(report)}${isPartial ? ` in ${coverageText(faultCounts)}` : ""}`;
+  const gaps = outcome === "passed" && !isUncompared(report) ? gapsOf(report) : [];
+  const end = gaps.length === 0 ? "" : `, with gaps (${gaps.join("; ")})`;
+  return `${outcomeText(report)}${isPartial ? ` in ${coverageText(faultCounts)}` : ""}${end}`;
 }
 
 export function coverageText({ tried, planned }: ExploreReport["faultCounts"]): string {
@@ -99,7 +97,8 @@ export function toleranceLines({ tolerances }: ExploreReport, shown = Infinity):
 function outcomeText(report: ExploreReport): string {
   const { findings, outcome } = report;
   if (outcome === "error") return "No result";
-  if (attemptsOf(report).some(({ reason }) => reason === notCompared)) return "The check passed";
+  if (isUncompared(report)) return "The check passed";
+  if (findings.length + report.faultCounts.planned === 0) return "No call was selected";
   const open = findings.filter(({ isAccepted }) => !isAccepted);
   const accepted = findings.length > open.length ? ` (${findings.length - open.length} accepted)` : "";
   if (open.length === 0) return `No violation and no ${accepted === "" ? "" : "new "}difference${accepted}`;
@@ -107,6 +106,10 @@ function outcomeText(report: ExploreReport): string {
     countText(open.filter((finding) => finding.level === level).length, level),
   );
   return `${counts.join(", ")}${accepted}`;
+}
+
+function isUncompared(report: ExploreReport): boolean {
+  return attemptsOf(report).some(({ reason }) => reason === notCompared);
 }
 
 /** For example "12 faults tried at 3 of 3 calls, in 19 runs and 14 s". */

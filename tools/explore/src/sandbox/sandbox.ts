@@ -1,8 +1,9 @@
 // A sandbox is what one job of the search runs on: a temporary cluster, the proxy in front of it, and the means to run
 // the user's commands against them, to read what they changed and to reset the data.
-import { leniencyWarnings } from "@azimuth/harness/guard/diagnosis.ts";
+import { leniencyAdvice, leniencyWarnings } from "@azimuth/harness/guard/diagnosis.ts";
 import { sleep, type Ending } from "@azimuth/harness/sleep.ts";
 import type { Guard, GuardEvents, ProgramOptions } from "@azimuth/harness/guard/guard.ts";
+import type { DirectConnection, OutsideHosts } from "@azimuth/harness/guard/outside-hosts.ts";
 import {
   exitText,
   lastLines,
@@ -44,6 +45,10 @@ export interface SandboxSettings extends ProgramOptions {
   readonly rejectGet?: boolean | undefined;
   /** The sandbox adds the guard's warnings and the hosts that it has refused here. */
   readonly guarded: { readonly warnings: Set<string>; readonly refusedHosts: Set<string> };
+  /** The guard refuses outside hosts once `isRepeating` is set, except during the setup and a start of the service. */
+  readonly repetition: { readonly outside: OutsideHosts; isRepeating: boolean };
+  /** Is told if a program has a connection that the guard cannot refuse. */
+  readonly onDirect: (connection: DirectConnection) => void;
   /** Ends when the search is stopped. */
   readonly stopping: Ending;
   /** The sandbox adds its times here. */
@@ -96,6 +101,7 @@ export class Sandbox {
   #setup: SetupResult | undefined;
   /** The setup may leave a server running for the command to call. */
   #setupProgram: RunningProgram | undefined;
+  #unwatch: (() => void) | undefined;
   #resets = 0;
   /** The commands that have run, and have therefore been compiled. */
   readonly #compiled = new Set<CommandLine>();
@@ -148,6 +154,10 @@ export class Sandbox {
     for (const name of other.#setup?.initial.keys() ?? []) this.tracker.redefined.add(name);
   }
 
+  get outside(): OutsideHosts {
+    return this.#settings.repetition.outside;
+  }
+
   /** Returns what has changed since the last reset. */
   snapshot(): Promise<readonly Change[]> {
     return this.timed(() => this.tracker.changes());
@@ -173,6 +183,7 @@ export class Sandbox {
     this.#setupProgram?.signal("SIGKILL");
     this.#service?.stop();
     this.#channel?.close();
+    this.#unwatch?.();
     await Promise.all([this.#guard?.close(), this.#relay?.close(), this.#proxy.close(), this.cluster.stop()]);
   }
 
@@ -191,7 +202,10 @@ export class Sandbox {
     const session = this.#newSession();
     session.removesExpired = false;
     const { call } = openDatabase((request) => session.handle(request) as Promise<HttpResponse>);
-    await createTables(this.#settings.tables, call);
+    await createTables(this.#settings.tables, call).catch((error: Error) => {
+      const advice = leniencyAdvice(session.log.calls.map(seenCallOf));
+      throw advice.length === 0 ? error : new ExploreError([error.message, ...advice].join("\n"));
+    });
     return session.log.calls;
   }
 
@@ -241,6 +255,7 @@ export class Sandbox {
     const { folder, stopping, times } = this.#settings;
     if (stopping.isOver) throw new SearchStopped();
     const [session, guard] = [this.#newSession(spec.selection), this.#guard as Guard];
+    this.#refuseOutside(!keepsChildren);
     const kill = (): void => program.signal("SIGKILL");
     spec.prepare?.(session, () => (this.#service === undefined ? kill() : this.#service.restart()));
     this.#session = session;
@@ -295,9 +310,14 @@ export class Sandbox {
     return { program, execution };
   }
 
+  #refuseOutside(isWanted: boolean): void {
+    this.#guard?.outside?.refuse(isWanted && this.#settings.repetition.isRepeating);
+  }
+
   #warnOfCorrections(calls: readonly Call[]): void {
-    if (this.#settings.lenientTables !== true) return;
-    for (const warning of leniencyWarnings(calls.map(seenCallOf))) this.#settings.guarded.warnings.add(warning);
+    const { lenientTables, guarded } = this.#settings;
+    const describe = lenientTables === true ? leniencyWarnings : leniencyAdvice;
+    for (const warning of describe(calls.map(seenCallOf))) guarded.warnings.add(warning);
   }
 
   async #openGuard(): Promise<void> {
@@ -333,6 +353,8 @@ export class Sandbox {
       programs,
     });
     for (const warning of this.#guard.warnings) guarded.warnings.add(warning);
+    this.#unwatch = this.#guard.outside && this.outside.watch(this.#guard.outside.takeHosts);
+    void this.#guard.outside?.direct.then(this.#settings.onDirect);
     if (service === undefined || ready === undefined) return;
     const relay = (this.#relay = await this.#deps.openRelay(
       ready,
@@ -345,6 +367,7 @@ export class Sandbox {
       relay,
       folder,
       stopping,
+      onStarting: (isStarting) => this.#refuseOutside(!isStarting),
       environment: { ...this.#guard.environment, ...relay.variables },
     });
   }

@@ -10,6 +10,8 @@ export interface ServiceSpec extends ProgramSpec {
   readonly ready: string;
   readonly relay: ServiceRelay;
   readonly stopping: Ending;
+  /** Is told when a start begins, and when it has succeeded. */
+  onStarting(isStarting: boolean): void;
 }
 
 const startMsMax = 120_000;
@@ -60,6 +62,7 @@ export class Service {
     if (!(await this.#waitFor(releaseMsMax, async () => (await statusOf(ready)) === undefined))) {
       throw new ExploreError(`${ready} responds although the service has not been started. Stop what listens there.`);
     }
+    this.#spec.onStarting(true);
     const program = (this.#program = startProgram(this.#spec));
     this.#hasExited = false;
     void program.exit.then(() => (this.#hasExited = true));
@@ -67,7 +70,7 @@ export class Service {
       await relay.takePort();
       return this.#hasExited || ((await statusOf(ready)) ?? 500) < 500;
     });
-    if (isOver && !this.#hasExited) return;
+    if (isOver && !this.#hasExited) return this.#spec.onStarting(false);
     this.stop();
     const exit = await program.exit;
     const end = isOver ? `${exitText(exit)} before ${ready} responded` : `did not respond at ${ready} in two minutes`;

@@ -1,7 +1,7 @@
 // Asks git which files differ from the point at which the working tree left a commit or branch, for `--since`.
 import { posix } from "node:path";
 import { lastLines, type ProgramSpec, type StartProgram } from "@azimuth/harness/programs/program.ts";
-import type { Call } from "@azimuth/problems/calls/call.ts";
+import { isItemCall, mayComeFrom, type Call } from "@azimuth/problems/calls/call.ts";
 import { ExploreError } from "../explore-error.ts";
 
 /** The files of the whole repository, relative to the project's folder. */
@@ -41,8 +41,21 @@ export async function changesSince(
  */
 export function addBuiltFiles({ changed, tracked }: Changes, calls: readonly Call[]): readonly string[] {
   if (changed.size === 0) return [];
-  const seen = new Set(calls.flatMap(({ origin }) => origin.frames.map(({ file }) => file)));
-  const built = [...seen].filter((file) => !tracked.has(file) && !changed.has(file));
+  const built = [...filesOnStacks(calls)].filter((file) => !tracked.has(file) && !changed.has(file));
   for (const file of built) changed.add(file);
   return built;
+}
+
+/**
+ * Returns the changed files that are on no stack, unless every call is searched anyway. Such a file, as a helper that
+ * builds a key or a lock file, can alter the calls that are not searched. Untracked files, such as the reports of an
+ * earlier search, do not count.
+ */
+export function findUnreachedFiles({ changed, tracked }: Changes, calls: readonly Call[]): readonly string[] {
+  const isLeftOut = (call: Call): boolean => isItemCall(call) && !call.origin.isFixture && !mayComeFrom(call, changed);
+  return calls.some(isLeftOut) ? [...changed.intersection(tracked).difference(filesOnStacks(calls))] : [];
+}
+
+function filesOnStacks(calls: readonly Call[]): ReadonlySet<string> {
+  return new Set(calls.flatMap(({ origin }) => origin.frames.map(({ file }) => file)));
 }

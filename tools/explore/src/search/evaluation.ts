@@ -1,6 +1,6 @@
 // The result of one run with faults.
 import type { ItemDifference } from "@azimuth/problems/compare/data-model.ts";
-import { toleranceText, type AppliedTolerance } from "../compare/tolerances.ts";
+import { reviewed, toleranceText, type AppliedTolerance } from "../compare/tolerances.ts";
 import type { ExploreAttempt, ExploreFinding, ExploreReport, ExploreSymptom } from "../explore-types.ts";
 import { planId, type RunPlan } from "../faults/fault-catalog.ts";
 import type { Execution } from "../sandbox/sandbox.ts";
@@ -50,12 +50,15 @@ export function isProblem(evaluation: Evaluation): evaluation is Problem {
 }
 
 export function attemptOf(plan: RunPlan, evaluation: Evaluation): ExploreAttempt {
+  const needsReview =
+    evaluation.result === "set-aside" && evaluation.tolerances?.some(({ name }) => reviewed.includes(name));
   return {
     id: planId(plan),
     faults: plan.faults.map(({ kind }) => kind),
     result: evaluation.result,
     reason: "reason" in evaluation ? evaluation.reason : null,
     ...(evaluation.result === "untested" && evaluation.isNeedless === true && { isNeedless: true }),
+    ...(needsReview === true && { needsReview }),
   };
 }
 

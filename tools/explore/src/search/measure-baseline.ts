@@ -19,12 +19,13 @@ export type Measured =
 const referencesMin = 3;
 const serialRunsMax = 6;
 
-/** `second` is a further clean run, if one has been made. */
+/** `second` is a further clean run, if one has been made. `isAnew` says that other runs have preceded `firstRun`. */
 export async function measureBaseline(
   runner: Runner,
   firstRun: FirstRun,
   report: (activity: string) => void,
   second?: Outcome,
+  isAnew = false,
 ): Promise<Measured> {
   const { clock, sandbox, settings } = runner;
   const { mode, began, outcome: first, isTestSuite, isCheckInvariant } = firstRun;
@@ -56,12 +57,14 @@ export async function measureBaseline(
   }
 
   const failed = references.find((outcome) => !hasPassed(outcome));
+  // Only the very first run could reach outside hosts, so that no refusal has caused its failure.
+  if (failed === undefined || (failed === first && !isAnew)) sandbox.outside.tolerate();
   const hasOwnState = (hasPassed(first) && failed !== undefined) || (workers === 1 && !makeSameWrites(references));
   if (hasOwnState && settings.hasSetup && !mode.runsSetup) {
-    return measureBaseline(runner, await runFirst(runner, { ...mode, runsSetup: true }), report);
+    return measureBaseline(runner, await runFirst(runner, { ...mode, runsSetup: true }), report, undefined, true);
   }
   if (failed !== undefined && mode.removesExpired && calls.some(({ followsExpiry }) => followsExpiry)) {
-    return measureBaseline(runner, await runFirst(runner, { ...mode, removesExpired: false }), report);
+    return measureBaseline(runner, await runFirst(runner, { ...mode, removesExpired: false }), report, undefined, true);
   }
   if (failed === first && first.execution.code === 0 && isCheckInvariant) return { kind: "violation", outcome: first };
   if (failed !== undefined) throw cleanRunError(runner, failed, failed !== first);

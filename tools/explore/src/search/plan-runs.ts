@@ -142,7 +142,7 @@ export function shapeKey({ faults }: Pick<PlannedRun, "faults">): string {
   return faults.map(({ kind, target }) => `${kind} ${nameText({ ...target, occurrence: 0 })}`).join("+");
 }
 
-function isUseful({ profile }: Baseline, kind: ExploreFaultKind): boolean {
+export function isUseful({ profile }: Baseline, kind: ExploreFaultKind): boolean {
   if (profile.copies > 1 || kind === "interleave") return profile.copies > 1 && kind === "interleave";
   if (kind === "kill" && profile.hasService) return true;
   // A killed test runner reports nothing, and a suite creates its data anew in every run.

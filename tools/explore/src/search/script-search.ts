@@ -10,12 +10,14 @@ import type { ExploreCall, ExploreFinding, ExploreReport } from "../explore-type
 import { planId, type PlannedFault, type RunPlan } from "../faults/fault-catalog.ts";
 import { noRaceText, raceKinds } from "../races/plan-races.ts";
 import { baselineTolerances, coverageOf, maskedOf, notesOf } from "../report/build-report.ts";
+import { suiteLimits } from "../report/suite-limits.ts";
 import { allSettled } from "../suite/scheduler.ts";
 import type { Baseline } from "./baseline.ts";
 import { attemptOf, type Evaluation } from "./evaluation.ts";
 import { describeFinding } from "./finding.ts";
 import { runFirst, spreadMs, type FirstRun } from "./first-run.ts";
 import { measureBaseline } from "./measure-baseline.ts";
+import { isUseful } from "./plan-runs.ts";
 import { replay, replayOnce, type Replayed } from "./replay.ts";
 import { hasPassed, type Mode, type Outcome, type Runner } from "./runner.ts";
 import { screen } from "./screen.ts";
@@ -65,6 +67,9 @@ export class ScriptSearch {
 
   summary(pending: string): SearchSummary {
     const [search, baseline] = [this.#search, this.#baseline];
+    const limits = baseline?.profile.isTestSuite
+      ? suiteLimits(this.#context.options, { injects: (kind) => isUseful(baseline, kind), triesErrorHandling: true })
+      : [];
     return {
       coverage: search === undefined ? this.#coverage : coverageOf(search, pending),
       tolerances: [...(baseline ? baselineTolerances(baseline) : []), ...(search?.tolerances ?? this.#tolerances)],
@@ -75,7 +80,7 @@ export class ScriptSearch {
           (call) => search.baseline.profile.sites.siteOf(call).id,
         ),
       masked: baseline ? maskedOf(baseline) : [],
-      notes: baseline ? notesOf(baseline, this.#runner.settings.check !== undefined) : [],
+      notes: baseline ? [...notesOf(baseline, this.#runner.settings.check !== undefined), ...limits] : [],
     };
   }
 

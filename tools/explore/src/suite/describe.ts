@@ -6,6 +6,7 @@ import type { ExploreFinding, ExploreSymptom } from "../explore-types.ts";
 import { causeOf, faultCatalog } from "../faults/fault-catalog.ts";
 import type { Problem } from "../search/evaluation.ts";
 import { describeFinding, effectKey } from "../search/finding.ts";
+import { unnoticedText } from "../search/findings.ts";
 import type { TestComparison } from "./compare.ts";
 import type { Injected } from "./run.ts";
 import { leavesPageUnread, rereadsPage } from "./single-pages.ts";
@@ -18,7 +19,7 @@ export interface DescribeContext {
 }
 
 const effectByRule: Readonly<Record<string, string>> = {
-  "hidden-write-error": "A write fails, and the application returns as if it had succeeded.",
+  "hidden-write-error": "A write fails, and its error does not reach the test.",
   "conflict-as-refusal": "A conflict with another transaction gets the same answer as a false condition.",
 };
 
@@ -42,7 +43,7 @@ export function describeTestFinding(
     : omitsWrite
       ? "After a stale read the application omits a write, and goes on."
       : (effectByRule[decision.rule ?? ""] ?? effectText(last, symptom, leavesPageUnread(last, run)));
-  const summary = `${effect}${run.status === "passed" ? " The test does not notice." : ""}`;
+  const summary = `${effect}${run.status === "passed" ? unnoticedText : ""}`;
   const problem: Problem = { result, symptom, summary, items: symptom === "output-differs" ? [] : items };
   const targets = faults.map(({ kind, planned }) => ({ kind, target: planned.call.nameInTest }));
   const plan = { faults: targets, isSerial: false };

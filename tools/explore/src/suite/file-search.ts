@@ -14,7 +14,7 @@ import type { RecordedTest, Scope } from "./record.ts";
 import type { SuiteResults } from "./results.ts";
 import { injectedFaults, type Injected, type SuiteRun } from "./run.ts";
 import type { Scheduler } from "./scheduler.ts";
-import { leavesPageUnread } from "./single-pages.ts";
+import { isPagedByCaller, leavesPageUnread } from "./single-pages.ts";
 import { hasUncheckedRejection } from "./swallowed-errors.ts";
 import { hasFailedSubtest, type TestRun } from "./test-runs.ts";
 
@@ -155,7 +155,8 @@ export class FileSearch {
     if (decision.result !== "passed") return results.settle(last.planned, { result: "clean-failure" });
     const applied = tolerances.filter(({ name }) => name === "higher-version" || name === "worker-order");
     for (const fault of own) {
-      if (leavesPageUnread(fault, run)) results.setAside(fault.planned, "unread-page");
+      if (leavesPageUnread(fault, run) && !isPagedByCaller(this.#context, fault.call))
+        results.setAside(fault.planned, "unread-page");
       else if (hasUncheckedRejection(fault, run, this.#context.sites))
         results.setAside(fault.planned, "rejected-retry");
       else results.settle(fault.planned, isUnnoticed(fault, run, this.#context.sites) ? unnoticed : setAside(applied));

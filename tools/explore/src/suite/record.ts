@@ -5,6 +5,7 @@ import { canonical, keyOf, shortened } from "@azimuth/harness/data/item.ts";
 import { sleep } from "@azimuth/harness/sleep.ts";
 import { isItemCall, type Call } from "@azimuth/problems/calls/call.ts";
 import { itemsIn } from "@azimuth/problems/calls/responses.ts";
+import { ExploreError } from "../explore-error.ts";
 import type { ExploreReport } from "../explore-types.ts";
 import type { Selection } from "../runners/protocol.ts";
 import { cleanRunError, spreadMs, type FirstRun } from "../search/first-run.ts";
@@ -51,6 +52,11 @@ export async function record(runner: Runner, given: FirstRun): Promise<Recording
     files.size === 0 ? second.execution.code !== 0 : [...files.values()].some((own) => !own.some(passesAgain));
   // A file may depend on another one, or on something outside DynamoDB that the setup prepares.
   if (needsMore) second = await observe(runner, (mode = { ...mode, runsSetup: runner.settings.hasSetup }));
+  const { outside } = runner.sandbox;
+  if (outside.suspects.length > 0 && !passed.every(passesAgain)) {
+    throw new ExploreError(`${passed.find((run) => !passesAgain(run))?.id} passed only in the first run.`);
+  }
+  outside.tolerate();
   const passing = passed.filter(passesAgain).map(({ id }) => id);
   const split: Recording["split"] = knowsTests
     ? testRunsOf

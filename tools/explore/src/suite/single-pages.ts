@@ -32,12 +32,17 @@ function callerOf(call: Call, sites: CallSites): string {
 }
 
 export function returnsPage(context: PageContext, { kind, call, planned }: Injected, run: TestRun): boolean {
-  const { sites, pagingSites } = context;
+  const { sites } = context;
   const next = run.calls.find((other) => other.index > call.index && other.nameInTest.shape === call.nameInTest.shape);
   if (next !== undefined && startsAtCursor(next) && sites.testLines(next) === sites.testLines(call)) return false;
   // This page lacks no item, so the test can only have noticed its cursor.
   if (kind === "short-page" && hasOneItem(planned.call) && run.status !== "passed") return true;
-  return pagingSites.has(callerOf(call, sites)) || ("Limit" in call.request && !isFiltered(call));
+  return isPagedByCaller(context, call) || ("Limit" in call.request && !isFiltered(call));
+}
+
+/** Returns whether a test has sent a cursor back through the call's stack, which shows that it returns its cursor. */
+export function isPagedByCaller({ sites, pagingSites }: PageContext, call: Call): boolean {
+  return pagingSites.has(callerOf(call, sites));
 }
 
 /** A test with weak assertions passes although the application never asked for the rest of the result. */

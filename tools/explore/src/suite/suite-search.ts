@@ -14,6 +14,7 @@ import type { ExploreAttempt } from "../explore-types.ts";
 import type { RunPlan } from "../faults/fault-catalog.ts";
 import { noRaceText, planRaces, raceKinds, type RacePlan } from "../races/plan-races.ts";
 import { runNotes } from "../report/build-report.ts";
+import { suiteLimits } from "../report/suite-limits.ts";
 import { entriesText, unconfirmedReasons } from "../report/wording.ts";
 import { callWithoutTests } from "@azimuth/problems/calls/call-log.ts";
 import type { Execution } from "../sandbox/sandbox.ts";
@@ -134,7 +135,8 @@ export class SuiteSearch {
     const { sample, tests, mode } = this.#recording;
     const attemptsByCall = Map.groupBy(this.#attempts(pending), ([{ call }]) => call);
     const searched = new Set(tests.flatMap(({ calls }) => calls));
-    const { replay, faults = [] } = this.#context.options;
+    const { options } = this.#context;
+    const { replay } = options;
     const reached = sample.calls.filter((call) => isItemCall(call) && !call.origin.isFixture);
     // The calls of tests that were left out show which call sites were not tried.
     const missed = new Set(
@@ -159,7 +161,8 @@ export class SuiteSearch {
             ({ reason }) =>
               reason === callReasons.fixture || reason === callReasons.leftOut || reason === callReasons.unknownTest,
           );
-    const others = faults.filter((kind) => !suiteKinds(this.#context.options).includes(kind));
+    const kinds = suiteKinds(options);
+    const limits = suiteLimits(options, { injects: (kind) => kinds.includes(kind), triesErrorHandling: false });
     const notes: readonly (readonly [boolean, string])[] = [
       [
         tests[0]?.id === wholeSuite,
@@ -184,13 +187,12 @@ export class SuiteSearch {
         "The runner also ran tests that were not selected, which slows the search. JUnit 5 " +
           "needs its launcher in version 1.7 or later, and so Surefire 3.",
       ],
-      [others.length > 0, `The search of a test suite does not try these faults: ${others.join(", ")}.`],
     ];
     return {
       tolerances: [{ name: "test-suite" }, ...tolerances],
       callsBySite: Map.groupBy(searched, (call) => this.#sites.siteOf(call).id),
       masked: [...new Set(tolerances.flatMap(({ name, subject }) => (name === "random-values" && subject) || []))],
-      notes: [...notes.filter(([applies]) => applies).map(([, note]) => note), ...runNotes(mode, sample)],
+      notes: [...notes.filter(([applies]) => applies).map(([, note]) => note), ...runNotes(mode, sample), ...limits],
       coverage: sample.calls
         .filter((call) => attemptsByCall.has(call) || missed.has(call))
         .map((call) => ({

@@ -1,5 +1,5 @@
-// The goals of a challenge, and how each is judged. Except for a design's price and a count of faults, every verdict
-// comes from runs that were played.
+// The goals of a challenge, and how each is judged. Except for a design's price, a count of faults and the bounds of a
+// rule, every verdict comes from runs that were played.
 import { majorityDesign, type Design } from "../group/design.ts";
 import { playScenario } from "../group/play-scenario.ts";
 import type { Violation } from "../group/safety.ts";
@@ -7,6 +7,7 @@ import { isFault, type Scenario } from "../group/scenario.ts";
 import type { BreakChallenge, DesignChallenge, GroupChallenge } from "./challenge.ts";
 import { figureEightAttempts } from "./figure-eight.ts";
 import { emptyLogRuns, faultRuns, latencyRuns, longLogRuns, lossRuns, type Setup } from "./planned-runs.ts";
+import { refuteByValues } from "./rule-bounds.ts";
 import { plannedAttempts, randomAttempts, search, variedAttempts, type Attempt } from "./search.ts";
 import type { Variant } from "./variant.ts";
 
@@ -97,8 +98,13 @@ function ruleGoal(driftPercent: number): Goal {
     title:
       "No write is lost, no read is stale, and the group keeps serving after faults and without a minority of its " +
       `replicas${clocksOf(driftPercent)}`,
-    judge: (answer, onRun) =>
-      judgeRuns(ruleAttempts(answer, driftPercent), onRun, `of 3 and 5 replicas ${faultsTried}, from varied logs`),
+    judge(answer, onRun) {
+      const tried = `of 3 and 5 replicas ${faultsTried}, from varied logs`;
+      // A run explains more than values do, so the search comes first.
+      const searched = judgeRuns(ruleAttempts(answer, driftPercent), onRun, tried);
+      const sentence = searched.isMet && answer.rule !== undefined ? refuteByValues(answer.rule) : undefined;
+      return sentence === undefined ? searched : { isMet: false, sentence };
+    },
   };
 }
 

@@ -50,7 +50,8 @@ export function checkRun(recording: Recording, at: number): RunVerdict {
 
 function checkHistories(recording: Recording, at: number): { verdicts: Verdict[]; sentences: string[] } {
   const tables = new KnownTables(recording, at);
-  const [all, ofLists] = [itemHistories(recording, at, tables), listHistory(recording, at)];
+  const { histories: all, partialReads } = itemHistories(recording, at, tables);
+  const ofLists = listHistory(recording, at);
   const isList = ({ name }: ItemHistory): boolean => ofLists.length > 0 && /^list-\d+-\d+$/.test(name);
   const items = withSeenTransactions(all.filter((item) => !isList(item)));
   const verdicts = items.map(checkItem);
@@ -70,6 +71,11 @@ function checkHistories(recording: Recording, at: number): { verdicts: Verdict[]
   } else if (ofLists.length > 0 && !tables.leftOut.has(tableName)) {
     verdicts.push(checkListAppend(ofLists));
     sentences.push(`Checked: ${countText(ofLists.length, "transaction")} of the load.`);
+  }
+  if (partialReads > 0) {
+    sentences.push(
+      `Left out: ${countText(partialReads, "read")} without whole items, such as a projection or a count.`,
+    );
   }
   for (const [name, reason] of tables.leftOut) sentences.push(`Left out: the table ${name}, because it ${reason}.`);
   return { verdicts, sentences };

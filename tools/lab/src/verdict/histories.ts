@@ -6,7 +6,7 @@ import { between, endOf, isOfLoad, type Call, type Recording } from "../recordin
 import { listSteps } from "../run/list-requests.ts";
 import { textAt } from "../run/requests.ts";
 import { valueOf, type ItemOperation } from "./item-model.ts";
-import { itemReads } from "./item-reads.ts";
+import { isPartialRead, itemReads } from "./item-reads.ts";
 import { itemWrites } from "./item-writes.ts";
 import { itemName, type ItemPlace, type KnownTables } from "./known-tables.ts";
 
@@ -33,7 +33,8 @@ export function listHistory(recording: Recording, at: number): readonly Operatio
     });
 }
 
-export function itemHistories(recording: Recording, at: number, tables: KnownTables): readonly ItemHistory[] {
+/** Also counts the reads that the histories lack because they returned no whole items. */
+export function itemHistories(recording: Recording, at: number, tables: KnownTables) {
   const historyByItem = new Map<string, ItemHistory>();
   const historyOf = ({ table, key }: ItemPlace): ItemHistory => {
     const id = `${table.tableId}/${toHex(key)}`;
@@ -68,9 +69,12 @@ export function itemHistories(recording: Recording, at: number, tables: KnownTab
     }
   }
   const written = [...historyByItem.values()];
+  let partialReads = 0;
   for (const { call, end, plan } of calls) {
     if (plan === undefined || end?.outcome !== "ok") continue;
-    for (const read of itemReads(tables, plan, JSON.parse(end.body), written)) {
+    const response: unknown = JSON.parse(end.body);
+    if (isPartialRead(tables, plan, response)) partialReads++;
+    for (const read of itemReads(tables, plan, response, written)) {
       const { name, strong, eventual, transacted } = historyOf(read);
       const reads = read.isStrong ? strong : eventual;
       // An index may show an item under its old and its new key; the checker takes each call once.
@@ -91,7 +95,8 @@ export function itemHistories(recording: Recording, at: number, tables: KnownTab
       });
     }
   }
-  return [...historyByItem.values()].filter(({ table }) => !tables.leftOut.has(table.name));
+  const histories = [...historyByItem.values()].filter(({ table }) => !tables.leftOut.has(table.name));
+  return { histories, partialReads };
 }
 
 function knownEnd(call: Call, at: number): Call["end"] {

@@ -65,6 +65,30 @@ export function itemReads(
   }
 }
 
+/** Returns whether a successful call has read items of which its response shows only a part, or only the number. */
+export function isPartialRead(tables: KnownTables, plan: Plan, response: unknown): boolean {
+  switch (plan.kind) {
+    case "point-read":
+      return Boolean(plan.command["projection"]);
+    case "transact-get":
+      return plan.parts.some(({ projection }) => projection);
+    case "batch":
+      return plan.parts.some(({ command }) => command.kind !== "write" && command["projection"]);
+    case "range-read": {
+      const { command } = plan;
+      return Boolean(command["projection"]) || !wholeItemsOf(tables.withId(command.tableId), command, response);
+    }
+    default:
+      return false;
+  }
+}
+
+/** Returns undefined for a count, and for an index that lacks some attributes. */
+function wholeItemsOf(table: TableDefinition, { indexId }: RangeReadCommand, response: unknown) {
+  const { kind = "ALL" } = table.indexes?.find((one) => one.indexId === indexId)?.projection ?? {};
+  return kind === "ALL" ? (valueAt(response, "Items") as readonly JsonObject[] | undefined) : undefined;
+}
+
 function readsOfPage(
   table: TableDefinition,
   command: RangeReadCommand,
@@ -73,8 +97,8 @@ function readsOfPage(
 ): readonly ItemRead[] {
   const { indexId, start, end, filter, consistent: isStrong } = command;
   const index = table.indexes?.find((one) => one.indexId === indexId);
-  const items = valueAt(response, "Items") as readonly JsonObject[] | undefined;
-  if (items === undefined || (index !== undefined && index.projection.kind !== "ALL")) return [];
+  const items = wholeItemsOf(table, command, response);
+  if (items === undefined) return [];
   const found = items.map((item) => ({ table, key: keyOf(table, item), item, isStrong }));
   if (index !== undefined || filter || valueAt(response, "LastEvaluatedKey") !== undefined) return found;
   const missing = written.filter(

@@ -120,15 +120,18 @@ export class ClusterWatch {
     const changes = [...this.#changes, ...elections];
     const affectedAtByPartition = new Map<number, number>();
     const failoversMs: number[] = [];
+    let outlastedMs = 0;
     for (const { kind, at, partition } of changes.toSorted((one, other) => one.at - other.at)) {
       const since = affectedAtByPartition.get(partition);
       if (kind === "election" && since !== undefined) failoversMs.push(at - since);
+      if (kind === "survived" && since !== undefined) outlastedMs = Math.max(outlastedMs, at - since);
       if (kind === "affected") affectedAtByPartition.set(partition, at);
       else affectedAtByPartition.delete(partition);
     }
     const awaitsLeader = this.groups.some(({ partition, leader }) => !leader && affectedAtByPartition.has(partition));
     const hasKeptLeaders = failoversMs.length === 0 && this.#changes.some(({ kind }) => kind === "affected");
-    return { list, failoversMs, awaitsLeader, hasKeptLeaders, leaderless: this.#leaderless.list(elections) };
+    const kept = hasKeptLeaders && { keptLeadersMs: affectedAtByPartition.size > 0 ? Infinity : outlastedMs };
+    return { list, failoversMs, awaitsLeader, ...kept, leaderless: this.#leaderless.list(elections) };
   }
 
   #isWatched(table: string | null): boolean {

@@ -11,7 +11,8 @@ export const clusterMeasures = {
     period: "measured",
     needs: ["events"],
     meaning: "the mean time to elect a partition's new leader, counted from the last step that affected the old one",
-    of: ({ events }) => (events.awaitsLeader || events.hasKeptLeaders ? never : meanOf(events.failoversMs)),
+    of: ({ events }) => (events.awaitsLeader ? never : (events.keptLeadersMs ?? meanOf(events.failoversMs))),
+    isLowerBound: ({ events }) => !events.awaitsLeader && Number.isFinite(events.keptLeadersMs),
   }),
   elections: defineMeasure({
     label: "elections",

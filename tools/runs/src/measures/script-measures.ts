@@ -1,6 +1,6 @@
 // The measures of the values that a script records. `script.NAME` is their mean, and `script.NAME.p99` and the like are
 // other statistics of them.
-import type { RecordedValue } from "../record/run-record.ts";
+import type { RecordedValue, RunRecord } from "../record/run-record.ts";
 import { meanOf, percentOf, sumOf } from "./arithmetic.ts";
 import { defineMeasure, type Measure } from "./measure.ts";
 import { percentileOf } from "./percentile.ts";
@@ -54,6 +54,17 @@ export function scriptMeasure(measure: ScriptMeasureName): Measure {
         ? `the script recorded no ${name} after the steady state`
         : undefined,
   });
+}
+
+/** Returns a note for each of the asserted measures that leaves out values of the steady state. */
+export function steadyValueNotes(
+  asserted: readonly string[],
+  { values = [], times }: Pick<RunRecord, "values"> & { readonly times: Pick<RunRecord["times"], "measuredFrom"> },
+): readonly string[] {
+  const early = new Set(values.filter(({ at }) => at < times.measuredFrom).map(({ name }) => name));
+  return [...new Set(asserted)]
+    .filter((measure) => early.has(scriptMeasurePattern.exec(measure)?.[1] ?? ""))
+    .map((measure) => `The assertion on ${measure} leaves out the values that were recorded before the first step.`);
 }
 
 /** Returns every statistic of each recorded name. */

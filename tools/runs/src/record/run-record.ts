@@ -118,8 +118,8 @@ export interface PartitionEvents {
   readonly failoversMs: readonly number[];
   /** Whether a partition that lost its leader to a step never got another. */
   readonly awaitsLeader: boolean;
-  /** Whether steps affected leaders, and none of those was replaced. */
-  readonly hasKeptLeaders?: boolean;
+  /** If steps affected leaders and none of those was replaced, the longest such step; Infinity if it did not end. */
+  readonly keptLeadersMs?: number;
   readonly leaderless?: readonly LeaderlessPeriod[];
 }
 

@@ -64,6 +64,7 @@ async function setUp({ spec, seed, pendingMax }: Extract<ToScript, { kind: "set-
     currentLife: () => log.current.getStore()?.life,
   });
   const modules = (await prepareModules(spec.script?.path as string)).open(log, spec.script?.shared);
+  const tests = watchTests();
   runner = new ScriptRunner(
     {
       clock,
@@ -74,7 +75,8 @@ async function setUp({ spec, seed, pendingMax }: Extract<ToScript, { kind: "set-
       onStart: () => tell({ kind: "alive" }),
       config: scriptConfig,
       zones: defaultZones,
-      findUnpassedTest: watchTests().findUnpassed,
+      findUnpassedTest: tests.findUnpassed,
+      runExitListeners: tests.runExitListeners,
       onBug: ({ message }) => tell({ kind: "bug", message }),
     },
     spec,

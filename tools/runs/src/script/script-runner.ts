@@ -30,6 +30,8 @@ export type RepeatCheck = () => Promise<boolean | undefined>;
 export interface ScriptModules {
   /** The user's own files of which each client has a copy. */
   readonly copiedFiles: readonly string[];
+  /** The limits of what `findBug` has compared. */
+  readonly notes: readonly string[];
   importScript(): Promise<Partial<LoadScript>>;
   /** Loads the copies of a client. Call it in that client's context. */
   startClient(life: ClientLife): Promise<void>;
@@ -53,6 +55,7 @@ export interface ScriptDeps {
   /** Is called before each start of a client, which takes real time but no virtual time. */
   onStart?(): void;
   findUnpassedTest(): UnpassedTest | undefined;
+  runExitListeners?(): UnpassedTest | undefined;
   /** Receives the first bug. */
   onBug(error: ScriptError): void;
   /** Ends the run. With this function, an error that a fault may have caused is a failure and no bug. */
@@ -330,11 +333,21 @@ export class ScriptRunner {
     const bug = await this.#limited("the script's check", () => modules.findBug(passes)).catch(
       (error: ScriptError) => error,
     );
-    if (bug === undefined) return audit;
+    const notes = [...(audit.notes ?? []), ...modules.notes];
+    if (bug === undefined) return audit.passed ? this.#judgeExit({ ...audit, notes }) : audit;
     this.abort(bug);
     const { failure: _failure, ...rest } = audit;
     const { message } = bug;
     return { ...rest, passed: false, isUntested: true, message, problems: [failureSentence({ message, cause: "" })] };
+  }
+
+  /** Comes after the repetitions of the check, because an exit listener may close what the check uses. */
+  #judgeExit(audit: LoadAudit): LoadAudit {
+    const test = this.#deps.runExitListeners?.();
+    if (test === undefined) return audit;
+    const failure = this.#failureOf(`${testSubject(test)} failed:`, test.error);
+    const [{ message }, problems] = [failure, [failureSentence(failure)]];
+    return { ...audit, passed: false, isUntested: false, message, problems, failure };
   }
 
   async #passesAgain(): ReturnType<RepeatCheck> {
@@ -369,7 +382,7 @@ export class ScriptRunner {
     if (this.#bug !== undefined) return unpassed(this.#bug.message, true);
     const test = this.#deps.findUnpassedTest();
     if (test !== undefined) {
-      const subject = `the script's test "${test.name}"`;
+      const subject = testSubject(test);
       return test.error === undefined
         ? unpassed(`${subject} did not end`, true)
         : unpassed(this.#failureOf(`${subject} failed:`, test.error), false);
@@ -428,4 +441,8 @@ export class ScriptRunner {
 
 function endedBeforeItsCalls({ ended, attempts }: RecordedRequest): boolean {
   return attempts.every(({ began }) => ended <= began);
+}
+
+function testSubject({ name }: UnpassedTest): string {
+  return `the script's test "${name}"`;
 }

@@ -6,6 +6,7 @@
 // One wrong clock excuses an error of a second, whatever its size (docs/reference/operations.md#wrong-clocks).
 import { probe } from "@azimuth/foundation/probe.ts";
 import { clockToleranceMs } from "@azimuth/model/archives/archive-time.ts";
+import { dayMs, recoveryDaysMax } from "@azimuth/model/backup.ts";
 import type { Client } from "../client.ts";
 import { lines, scanAll, type Attributes } from "../scan-all.ts";
 import { untilConverged } from "../until-converged.ts";
@@ -232,7 +233,8 @@ async function checkPast(
 ): Promise<void> {
   // The manual promises only backups and the latest time while several clocks are wrong.
   if (tolerance.wrongClocks === "several") return;
-  const { from } = state;
+  // In the scenario `days`, the history can be longer than the recovery period.
+  const from = Math.max(state.from, until - (recoveryDaysMax - 1) * dayMs);
   const times = Array.from({ length: timestampCount }, () => from + context.random.integer(until - from + 1));
   for (let number = 0; number < pastRestores; number++) {
     const TableName = `${table}-past-${number}`;

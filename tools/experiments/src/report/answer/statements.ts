@@ -180,9 +180,13 @@ function positionOf({ x, series }: Figure, variable: Contrast["across"]): number
   return variable === "along" ? x : series;
 }
 
-function extentOf({ along }: Chart): string {
+/** A stopped experiment has not run all its values. */
+function extentOf({ along, series }: Chart): string {
   const { numbers = [], texts } = along;
+  const run = numbers.filter((_, at) =>
+    series.some(({ cells }) => cells.some(({ x, runs }) => x === at && runs.length > 0)),
+  );
   const textOf = (number: number): string => texts[numbers.indexOf(number)] ?? "";
-  if (numbers.length === 1) return `at ${settingText(along, texts[0] ?? "")}`;
-  return extentText(along, [textOf(Math.min(...numbers)), textOf(Math.max(...numbers))]);
+  const ends = [textOf(Math.min(...run)), textOf(Math.max(...run))] as const;
+  return run.length === 1 ? `at ${settingText(along, ends[0])}` : extentText(along, ends);
 }

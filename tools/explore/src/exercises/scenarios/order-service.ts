@@ -19,6 +19,8 @@ const errorMsMin = 3_000;
 const requestsMin = 3;
 const requestsMax = 20;
 const shortOutageMs = 1_000;
+/** A program that retries for `errorMsMin` still has an attempt after this time. */
+const shortOutageMsMax = 2_000;
 
 export const orderService: Exercise = {
   tables: [tableOf("Orders")],
@@ -50,13 +52,19 @@ export const orderService: Exercise = {
       faults: [],
       async play(trial) {
         const order = newOrder(trial);
-        let [failures, endsAt] = [0, Infinity];
+        // Undoing a write takes the grader's time, which must not count as a pause of the program.
+        let [failures, beganAt, arrivedAt, undoingMs] = [0, Infinity, 0, 0];
         await order.storeAfter({
           description: "writes of the order fail with HTTP 503, twice and for one second",
           handle: order.failingWrites(
-            () => failures >= requestsMin - 1 && trial.clock.now() >= endsAt,
+            () => {
+              arrivedAt = trial.clock.now();
+              const outageMs = Math.min(shortOutageMs + undoingMs, shortOutageMsMax);
+              return failures >= requestsMin - 1 && arrivedAt >= beganAt + outageMs;
+            },
             (attempt) => {
-              if (failures++ === 0) endsAt = trial.clock.now() + shortOutageMs;
+              if (failures++ === 0) beganAt = trial.clock.now();
+              else undoingMs += trial.clock.now() - arrivedAt;
               return unavailable(attempt);
             },
           ),

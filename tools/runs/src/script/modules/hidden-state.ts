@@ -51,11 +51,16 @@ const localRepetitionsMax = 20_000;
 /** The number of uses that are repeated of a function that calls DynamoDB and returns data. */
 const sampleSize = 4;
 const checkedInstancesMax = 4;
+const sampleNote =
+  "The check uses files of which each client has a copy, and was repeated with the copies of only " +
+  `${checkedInstancesMax} clients.`;
 const [useMsMax, checkMsMax] = [5_000, 60_000];
 
 export class HiddenState<Instance> {
   /** The files that the script has used outside its clients since the load began. */
   readonly usedFiles = new Set<string>();
+  /** What the result must say about the copies that the check was not repeated with. */
+  notes: readonly string[] = [];
   readonly #deps: HiddenStateDeps<Instance>;
   readonly #usesByName = new Map<string, Uses>();
   readonly #keptByName = new Map<string, Uses>();
@@ -154,6 +159,7 @@ export class HiddenState<Instance> {
     // A failed repetition may leave traces in the script's variables, so the script's own copy goes first.
     if ((await repeat(passes, checkMsMax))?.value !== true) return "unknown";
     let outcome: "passed" | "unknown" = "passed";
+    if (instances.length > checkedInstancesMax) this.notes = [sampleNote];
     for (const instance of spread(instances, checkedInstancesMax)) {
       const { value } = (await repeat(() => using(instance, passes), checkMsMax)) ?? {};
       if (value === false) return "failed";

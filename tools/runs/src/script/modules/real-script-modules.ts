@@ -134,6 +134,10 @@ class RunModules implements ScriptModules {
     this.#imports.noteGlobal({ resolve, label: `the global variable ${key}`, file: this.copiedFiles.join(", ") });
   }
 
+  get notes(): readonly string[] {
+    return this.#hiddenState.notes;
+  }
+
   get copiedFiles(): readonly string[] {
     return [...this.#copiedFiles];
   }

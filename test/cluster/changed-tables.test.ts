@@ -241,3 +241,21 @@ test("an interrupted update is undone by the earlier file, and completed by its 
     assert.deepEqual([Object.keys(state.indexes), state.tags], [names, tags]);
   }
 });
+
+test("a changed initial item replaces only the earlier initial item, also after an interruption", async () => {
+  const [apply, TableName] = [newProject(), "edited"];
+  const ids = ["edited", "untouched", "deleted"];
+  const file = (v: number, more: readonly string[] = []) => [
+    table(TableName, { data: [...ids, ...more].map((id) => ({ id, v, tiny: 1e-7 })) }),
+  ];
+  const items = async () =>
+    (await db.scan({ TableName, ConsistentRead: true })).Items?.map(({ id, v }) => `${id?.S} ${v?.N}`).toSorted();
+  await apply(file(1));
+  for (const S of ["edited", "own"]) await db.putItem({ TableName, Item: { id: { S }, v: { N: "9" } } });
+  await db.deleteItem({ TableName, Key: { id: { S: "deleted" } } });
+  await assert.rejects(apply(file(2), "PutItem"), /interrupted/);
+  const { said } = await apply(file(3, ["own"]));
+  assert.deepEqual(await items(), ["deleted 3", "edited 9", "own 9", "untouched 3"]);
+  assert.match(said[0] ?? "", /wrote 2 new or changed items\.$/);
+  assert.match(said[1] ?? "", /^The table edited keeps its own version of 2 items of tables.json, such as \{id: "/);
+});

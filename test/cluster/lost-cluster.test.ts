@@ -142,7 +142,7 @@ test("a new cluster recovers an encrypted archive, which needs its key", async (
   const { directory } = await loseAndRecover(context, { lost, next: { keyFile }, from, source: store });
   for (const archive of [store, createRealFolderStore(join(directory, "archive"))]) {
     for (const [key, content] of await contentsOf(archive))
-      assert.equal(isSealed(content), tableOfKey(key) !== undefined, key);
+      assert.equal(isSealed(content), tableOfKey(key) !== undefined || key.startsWith("metrics/"), key);
   }
   assert.match(
     JSON.stringify(await new SourceArchive({ store }).tables()),

@@ -169,6 +169,7 @@ test("a table file that only emulators accept is rejected with the flag, and acc
     "get.mjs",
   ];
   assert.match(azimuth(t, { ...files, "get.mjs": get }, search), /Pets was accepted by --lenient-tables/);
+  assert.match(azimuth(t, files, search.toSpliced(1, 1), 2), /Pets was rejected .*`lenient-tables: true`/);
 });
 
 test("a reset deletes all files of a start whose tables could not be created", (t) => {

@@ -53,7 +53,7 @@ test("reports and the timeline survive a restart, are encrypted with the cluster
   assert.equal(await call("drills/report/cli-1"), report);
 
   project.plant(`${history}/drill-mine.json`);
-  assert.match(project.succeed("reset", "--yes"), /reports, .* Your other files were kept: \.azimuth/);
+  assert.match(project.succeed("reset", "--yes"), /console's history, .* Your other files were kept: \.azimuth/);
   assert.deepEqual([project.files(history), project.changed()], [[`${history}/drill-mine.json`], []]);
 });
 

@@ -41,7 +41,7 @@ test("a named folder with other files is refused with the remedy, and no command
     assert.equal(status, 2, output);
     assert.match(
       output,
-      /mine has files that are not a cluster's, such as \S+: name a new or empty folder with --data/,
+      /mine has files that are not a cluster's, such as \S+: move them, or name a new or empty folder with --data/,
     );
   }
   assert.match(project.succeed("stop", "--data", "mine"), /not running/);
@@ -73,7 +73,7 @@ test("the default place stays azimuth-data when the project's ./data is gone, an
   assert.deepEqual(untracked(project, "azimuth-data"), []);
   assert.match(
     project.succeed("reset", "--yes"),
-    /^Deleted \S+azimuth-data: tables, items, backups, reports, credentials and logs\.\n$/,
+    /^Deleted \S+azimuth-data: tables, items, backups, the console's history, credentials and logs\.\n$/,
   );
   assert.deepEqual(readdirSync(project.folder).toSorted(), [".git", "linked", "people.jsonl"]);
 });

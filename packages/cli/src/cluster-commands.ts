@@ -5,7 +5,13 @@ import { makeLogin } from "@azimuth/foundation/tls/real-login.ts";
 import { collectStatus } from "@azimuth/operator/collect-status.ts";
 import type { ClusterOptions } from "@azimuth/operator/options.ts";
 import { allNodesOf } from "@azimuth/operator/regions/region-sources.ts";
-import { clientEnvironment, clientVariables, powerShellEnvironment, type ClientCluster } from "./client-environment.ts";
+import {
+  clientEnvironment,
+  clientVariables,
+  hasOtherEmulator,
+  powerShellEnvironment,
+  type ClientCluster,
+} from "./client-environment.ts";
 import { CommandError } from "./command-error.ts";
 import { jsonText, type CommandContext } from "./context.ts";
 import { connect } from "./cluster/cluster-client.ts";
@@ -99,9 +105,11 @@ function environment(context: CommandContext, directory: string, command: EnvCom
   return printEnvironment(context, { ...cluster, credentials: cluster.auth ? credentials : undefined }, command);
 }
 
-function printEnvironment({ invocation, print }: CommandContext, client: ClientCluster, command: EnvCommand): number {
+function printEnvironment(context: CommandContext, client: ClientCluster, command: EnvCommand): number {
+  const { invocation, print } = context;
+  const allServices = command.allServices || !hasOtherEmulator(context.environment);
   const script = (command.shell ?? invocation.shell) === "sh" ? clientEnvironment : powerShellEnvironment;
-  print(command.json ? jsonText(clientVariables(client, command)) : script(client, command));
+  print(command.json ? jsonText(clientVariables(client, { allServices })) : script(client, command));
   return 0;
 }
 
@@ -266,7 +274,8 @@ async function reset(context: CommandContext, directory: string, yes: boolean): 
   }
   await stopLocalCluster(directory);
   const others = deleteLocalCluster(directory);
-  const deleted = `${directory}: tables, items, ${archived ? "backups, " : ""}reports, credentials and logs.`;
+  const backups = archived ? "backups, " : "";
+  const deleted = `${directory}: tables, items, ${backups}the console's history, credentials and logs.`;
   if (others.length === 0) return say(`Deleted ${deleted}`, 0);
   const more = others.length > keptNamesMax ? ` and ${others.length - keptNamesMax} more` : "";
   const kept = `${others.slice(0, keptNamesMax).join(", ")}${more}`;

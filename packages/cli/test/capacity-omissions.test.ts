@@ -282,7 +282,8 @@ test("more than the recorded reads depends on the reads of each global index", a
   assert.equal(
     (await of(doubled)).text,
     "No request is throttled if the reads of the index ByUser need at most 200 units a second. " +
-      "Give a load that queries ByUser to settle this.",
+      "Give a load that queries ByUser to settle this.\n" +
+      "This holds for averages over 60 s, which are all that the rates show. A shorter burst may be throttled.",
   );
   assert.equal((await of(recorded, "indexes: { ByUser: { readUnits: 50 } }")).verdict, "conditional");
   assert.match((await of(recorded)).point.inferred.join("\n"), /no reads of the index ByUser/);

@@ -204,7 +204,8 @@ test("a metric that may be an Average or a SampleCount gets no plain all-clear",
   for (const format of [data, consoleCsv]) {
     for (const load of ["", "per: 1min", "counts: units"]) {
       const text =
-        'No request is throttled if m.txt has the statistic Sum. Give the load\'s "statistic" to settle this.';
+        'No request is throttled if m.txt has the statistic Sum. Give the load\'s "statistic" to settle this.\n' +
+        "This holds for averages over 60 s, which are all that the rates show. A shorter burst may be throttled.";
       assert.partialDeepStrictEqual(await of(format(small), load), { verdict: "conditional", text });
     }
     assert.equal((await of(format(small), "statistic: Sum")).verdict, "clear");
@@ -262,7 +263,12 @@ test("a healthy table replays without an alarm, but more than its traffic depend
     },
     series,
   } = await replay("scaling: [a.json, b.json]");
-  assert.deepEqual([answer, series[0]!.resources[0]!.consumed.writeUnits], [["No request is throttled."], 6_000]);
+  const averaged =
+    "This holds for averages over 60 s, which are all that the rates show. A shorter burst may be throttled.";
+  assert.deepEqual(
+    [answer, series[0]!.resources[0]!.consumed.writeUnits],
+    [["No request is throttled.", averaged], 6_000],
+  );
   assert.partialDeepStrictEqual(table, {
     bytes: 1e10,
     itemBytes: 2_500,

@@ -46,6 +46,7 @@ test("a report says what was throttled, and what would have been", () => {
       "",
       "TABLE   HOT KEY                 REQUESTS  THROTTLED",
       'Orders  {"Id":{"S":"user-17"}}  1840      512',
+      "The keys are counted among the requests that are still in the routers' request logs.",
       "",
     ],
   );

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { test } from "node:test";
-import { clientEnvironment } from "../src/client-environment.ts";
+import { clientEnvironment, hasOtherEmulator } from "../src/client-environment.ts";
 import { parseCommandLine } from "../src/command-line.ts";
 import { remoteService } from "../src/find-service.ts";
 
@@ -48,15 +48,34 @@ test("a cluster without authentication still gets signed requests", () => {
   assert.equal(after["AWS_ACCESS_KEY_ID"], "any");
 });
 
-test("with --all-services every other AWS service is sent to the cluster too", () => {
+test("every other AWS service is sent to the cluster too, unless the shell has another emulator for them", () => {
+  const [earlier, emulator] = ["http://127.0.0.1:9", "http://localhost:4566"];
+  for (const [own, expected] of [
+    [{}, cluster.endpoint],
+    [{ AWS_ENDPOINT_URL: earlier, AWS_ENDPOINT_URL_DYNAMODB_STREAMS: earlier }, cluster.endpoint],
+    [{ AWS_ENDPOINT_URL: "https://mock.invented-1.amazonaws.com" }, cluster.endpoint],
+    [{ AWS_ENDPOINT_URL: emulator }, emulator],
+    [{ AWS_ENDPOINT_URL: emulator, AWS_ENDPOINT_URL_DYNAMODB_STREAMS: earlier }, emulator],
+    [{ AWS_ENDPOINT_URL: emulator, AWS_ENDPOINT_URL_DYNAMODB: emulator }, emulator],
+  ] as const) {
+    assert.equal(shellWith(own, clientEnvironment(cluster))["AWS_ENDPOINT_URL"], expected);
+    assert.equal(hasOtherEmulator(own), expected === emulator);
+  }
+});
+
+test("--all-services replaces another emulator", () => {
   assert.deepEqual(parseCommandLine(["env", "--all-services"]), {
     kind: "environment",
     data: undefined,
     allServices: true,
     json: false,
   });
-  assert.equal(shellWith({}, clientEnvironment(cluster, { allServices: true }))["AWS_ENDPOINT_URL"], cluster.endpoint);
-  assert.equal(shellWith({}, clientEnvironment(cluster))["AWS_ENDPOINT_URL"], undefined);
+  assert.equal(
+    shellWith({ AWS_ENDPOINT_URL: "http://localhost:4566" }, clientEnvironment(cluster, { allServices: true }))[
+      "AWS_ENDPOINT_URL"
+    ],
+    cluster.endpoint,
+  );
 });
 
 test("a configured secret may contain the shell's special characters", () => {

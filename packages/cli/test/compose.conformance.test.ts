@@ -41,7 +41,7 @@ for (let seed = Number(AZIMUTH_SEED); seed < Number(AZIMUTH_SEED) + Number(AZIMU
         environment: {},
         output: "",
       });
-      const added = /^(AWS|AZIMUTH)_/;
+      const added = /^(AWS_|AZIMUTH_|NODE_USE_ENV_PROXY$|(HTTPS|NO)_PROXY$|(https|no)_proxy$)/;
       assert.deepEqual(without(services.get("api")?.environment, added), without(api.environment, added));
       const { code, output } = await composeIn(folder, ["api", "--single-process"]);
       assert.equal(code, 0, output);

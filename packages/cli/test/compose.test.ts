@@ -406,3 +406,84 @@ test("Docker rotates the logs of all Azimuth's containers, and the project's ser
     }
   }
 });
+
+test("the instances' HTTPS passes the agent's proxy, except within the project or with a proxy of their own", async () => {
+  const { services } = await compose(project, "web");
+  const { environment, volumes } = services["web-2"];
+  assert.match(services["container-agent"].command, / --watch instance-1 --watch instance-2 --watch instance-3$/);
+  assert.equal(environment.NODE_USE_ENV_PROXY, "1");
+  assert.deepEqual([environment.HTTPS_PROXY, environment.HTTP_PROXY], ["http://container-agent:7501", undefined]);
+  assert.match(environment.NO_PROXY, /^localhost,.*,www,.*,queue,ddb$/);
+  assert.deepEqual([environment.AWS_CONFIG_FILE, volumes], [undefined, undefined]);
+  const own = await compose(project.replace("AWS_ACCESS_KEY_ID=made-up", "https_proxy=http://own:3128"), "web");
+  assert.equal(own.services["web-2"].environment.HTTPS_PROXY, undefined);
+});
+
+test("a store gets empty volumes in place of those that only it writes", async () => {
+  const { services, output } = await compose(
+    `services:
+  api: { build: ., expose: [80], volumes: ["modules:/app/node_modules", "socket:/run/db"] }
+  db:
+    image: postgres:18
+    volumes: ["rows:/var/lib/postgresql", "socket:/run/postgresql", "keys:/keys:ro", "./init:/init", /anonymous]
+  cache: { image: redis, volumes: [{ type: volume, source: cached, target: /data }] }
+  old: { image: postgres:16, volumes: ["./pgdata:/var/lib/postgresql/data", "./a.conf:/data/a.conf"] }`,
+    "api",
+  );
+  assert.deepEqual(
+    ["api-1", "db-1", "cache-1", "old-1"].map((name) => services[name].volumes),
+    [
+      undefined,
+      ["azimuth-own-rows:/var/lib/postgresql"],
+      ["azimuth-own-cached:/data"],
+      ["azimuth-own-old-var-lib-postgresql-data:/var/lib/postgresql/data"],
+    ],
+  );
+  assert.match(output, /db starts with an empty volume in place of rows, so/);
+});
+
+test("a store gets an empty data directory although a backup service mounts its volume", async () => {
+  const { services } = await compose(
+    `services:
+  api: { build: ., expose: [80], depends_on: [db] }
+  db: { image: postgres:18, volumes: ["rows:/var/lib/postgresql", "wal:/wal"] }
+  backup: { image: busybox, command: tar c /rows, volumes: ["rows:/rows:ro"] }
+  restore: { image: busybox, profiles: [rare], volumes: ["wal:/wal"] }`,
+    "api",
+  );
+  assert.deepEqual(services["db-1"].volumes, ["azimuth-own-rows:/var/lib/postgresql", "azimuth-own-wal:/wal"]);
+  assert.doesNotMatch(JSON.stringify([services.backup, services["backup-1"]]), /azimuth-own/);
+});
+
+test("a store in no zone gets empty volumes too, but a job with its image does not", async () => {
+  const { services, output } = await compose(
+    `services:
+  api: { build: ., expose: [80], depends_on: [db] }
+  db: { image: postgres:18, volumes: ["rows:/var/lib/postgresql"] }
+  exporter: { image: postgres-exporter, network_mode: "service:db" }
+  seed: { image: postgres:18, command: psql -f /dumps/all.sql, depends_on: [db], volumes: ["dumps:/dumps"] }`,
+    "api",
+  );
+  assert.match(output, /db starts with an empty volume in place of rows, so.*db is in no zone/s);
+  assert.deepEqual([services.db.volumes, services.seed], [["azimuth-own-rows:/var/lib/postgresql"], undefined]);
+});
+
+test("instances that mount the user's AWS files read those that the agent generates from them", async () => {
+  const withVolume = (volume: string) =>
+    compose(project.replace("build: .", `build: .\n    volumes: ["${volume}"]`), "web");
+  for (const [source, file] of [
+    ["~/.aws", ""],
+    ["${HOME}/.aws/", ""],
+    ["$HOME/.aws/credentials", "/credentials"],
+  ]) {
+    const { services, text } = await withVolume(`${source}:/root/.aws${file}:ro`);
+    assert.deepEqual(services["container-agent"].volumes, [
+      "azimuth-aws:/azimuth-aws",
+      `${source}:/own/.aws${file}:ro`,
+    ]);
+    assert.equal(services["web-2"].environment.AWS_SHARED_CREDENTIALS_FILE, "/azimuth-aws/credentials");
+    assert.ok(services["web-2"].volumes.includes("azimuth-aws:/azimuth-aws:ro"));
+    assert.match(text, /^volumes:\n(.*\n)* {2}azimuth-aws: /m);
+  }
+  assert.equal((await withVolume("./.aws:/root/.aws")).services["container-agent"].volumes, undefined);
+});

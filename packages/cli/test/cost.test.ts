@@ -46,6 +46,7 @@ test("a table that was first used half an hour ago is extrapolated from that tim
     tables: [cost],
   } = costReport({ tables: [young], problems: [] }, [], now);
   assert.equal(cost?.month.STANDARD.onDemand, 2 * 730 * 0.75);
+  assert.match(costText(costReport({ tables: [young], problems: [] }, [], now)), /since a table's first request/);
 });
 
 test("the text has both tables with their sums, and names the price list", () => {

@@ -12,7 +12,7 @@ import { ImportSource } from "@azimuth/aws-services/transfers/import-source.ts";
 import { parseCommandLine } from "../src/command-line.ts";
 import { importTable } from "../src/transfer/import-table.ts";
 import { importProgress } from "../src/transfer/progress.ts";
-import { SeenKeys } from "../src/transfer/seen-keys.ts";
+import { repeatsText, SeenKeys } from "../src/transfer/seen-keys.ts";
 import { RequestError, type TableClient } from "../src/transfer/table-client.ts";
 import type { ImportCommand } from "../src/transfer/transfer-input.ts";
 
@@ -339,7 +339,9 @@ test("the time left is estimated from the part of the file that this run has rea
 test("with millions of keys, the count of repetitions is marked as a lower bound", () => {
   const seen = new SeenKeys();
   for (let number = 0; number < 1_500_000; number++) seen.see(String(number), "");
+  assert.equal(repeatsText(seen), "; only the first 1,468,007 keys were checked for repetitions");
   seen.see("7", "the last row");
+  assert.match(repeatsText(seen), /^; at least 1 of them replaced an earlier one/);
   assert.deepEqual([seen.repeated, seen.firstRepeated, seen.isExact], [1, "the last row", false]);
 });
 

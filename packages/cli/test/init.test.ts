@@ -9,7 +9,7 @@ import { temporaryProject } from "./temporary-project.ts";
 const template =
   "Resources:\n  Orders:\n    Type: AWS::Serverless::SimpleTable\n    Properties: { TableName: orders }\n";
 
-const always = { redirect: true, "no-auth": true, "lenient-tables": true };
+const always = { redirect: true, "no-auth": true };
 
 async function init(t: TestContext, files: Readonly<Record<string, string | Buffer>>) {
   const { folder, run } = temporaryProject(t, files);
@@ -32,6 +32,21 @@ test("init finds the command, the port, the tables and the emulator, and says wh
   assert.deepEqual(settings, { command: "npm test", port: 8042, ...always, tables: ["template.yaml"] });
   assert.match(out, /test\/a\.js:2 [^]*starts DynamoDB Local.*compose\.yaml:6[^]*npx azimuth run\n/);
   assert.doesNotMatch(out, /8000|7000|3000/);
+});
+
+test("init sets lenient-tables only for a table file that DynamoDB would reject", async (t) => {
+  const table = (attributes: readonly string[]) => ({
+    "pets.json": JSON.stringify({
+      TableName: "Pets",
+      BillingMode: "PAY_PER_REQUEST",
+      KeySchema: [{ AttributeName: "id", KeyType: "HASH" }],
+      AttributeDefinitions: attributes.map((AttributeName) => ({ AttributeName, AttributeType: "S" })),
+    }),
+  });
+  assert.deepEqual((await init(t, table(["id"]))).settings, { ...always, tables: ["pets.json"] });
+  const { settings, out } = await init(t, table(["id", "age"]));
+  assert.deepEqual(settings, { ...always, tables: ["pets.json"], "lenient-tables": true });
+  assert.match(out, /lenient-tables: true\n +DynamoDB rejects a table of pets\.json/);
 });
 
 test("init tells a URL from a host and a port", async (t) => {

@@ -117,6 +117,9 @@ test("the caller can be named by the ARN in a denial", async () => {
     String([await of(`${session}/ann`), await of(`${session}/bo`), await of("arn:aws:iam::000000000000:root")]),
     /allowed,.*implicitDeny,.*allowed$/,
   );
+  const question = { Principal: `${session}/ann`, Operation: "GetItem", Request: { TableName: "asked-all" } };
+  const [{ sentence }] = (await explainAccess(question)).Explanations;
+  assert.match(sentence, /\. This holds only if the session has no policy and no tags, which its ARN does not show\.$/);
 });
 
 test("a context key is refused with a value that no request can have", async () => {

@@ -18,4 +18,6 @@ steps:
 recovery: 5s
 assertions:
   - user errors: 30%
+  - user outage: 1min
+  - user recovery: 1min
   - lost: 0

@@ -12,7 +12,7 @@ import type { ClusterOptions } from "@azimuth/operator/options.ts";
 import { fetchJsonOf } from "./local-agent.ts";
 import { readLastPlan, type Credentials } from "./local-files.ts";
 import type { LocalCluster } from "./local-plan.ts";
-import { withFirstRegion } from "./region-plan.ts";
+import { furtherRegionsOf, withFirstRegion } from "./region-plan.ts";
 import { withRememberedOptions } from "./saved-options.ts";
 import { accessDuringSetup } from "./setup-ports.ts";
 import { ClusterError } from "./start-failure.ts";
@@ -27,9 +27,10 @@ export async function readDeclaredTables(
 ): Promise<readonly TableSetup[]> {
   const { tables = [], parameters, notify } = options;
   if (tables.length === 0) return [];
-  const { region, accountId } = withRememberedOptions(withFirstRegion(options), readLastPlan(directory));
+  const merged = withRememberedOptions(withFirstRegion(options), readLastPlan(directory));
+  const [{ region, accountId }, hasRegions] = [merged, furtherRegionsOf(merged).length > 0];
   const { readTableFiles } = await import("@azimuth/harness/tables/real-table-files.ts");
-  return readTableFiles(tables, { parameters, region, accountId, notify }).catch(throwAsClusterError);
+  return readTableFiles(tables, { parameters, region, accountId, hasRegions, notify }).catch(throwAsClusterError);
 }
 
 export async function createDeclaredTables(

@@ -41,8 +41,8 @@ export function claimDirectory(directory: string): void {
   if (other === undefined) return void addIgnoreFile(directory, "all");
   if (isClusterDirectory(directory)) return;
   throw new UnusableDirectory(
-    `${directory} has files that are not a cluster's, such as ${other}: name a new or empty folder with --data, ` +
-      `such as ${join(directory, "azimuth")}.`,
+    `${directory} has files that are not a cluster's, such as ${other}: move them, or name a new or empty ` +
+      `folder with --data, such as ${join(directory, "azimuth")}.`,
   );
 }
 

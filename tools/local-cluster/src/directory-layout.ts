@@ -4,11 +4,17 @@ import { X509Certificate } from "node:crypto";
 import { existsSync, readdirSync, rmSync } from "node:fs";
 import { basename, dirname, join, sep } from "node:path";
 import { draftName, entryAt, recordsFolderName, recordsIgnoreText } from "@azimuth/foundation/disk/real-own-files.ts";
-import { removeIfEmpty, removeOwnEntries, startOfFile, type Rule } from "@azimuth/foundation/disk/real-own-folders.ts";
+import {
+  isFolder,
+  removeIfEmpty,
+  removeOwnEntries,
+  startOfFile,
+  type Rule,
+} from "@azimuth/foundation/disk/real-own-folders.ts";
 import { isLockFile } from "./directory-lock.ts";
 import { ignoresAll, isOwnIgnoreFile } from "./ignore-files.ts";
 import { readLastPlan, removeCredentials } from "./local-files.ts";
-import { agentName, archiveFolder } from "./local-plan.ts";
+import { agentName, archiveFolder, archivePath } from "./local-plan.ts";
 
 const region = /^[a-z]{2}(-[a-z]+)+-\d+$/;
 const processName = /(agent(-[a-z]{2}(-[a-z]+)+-\d+)?|console|gateway|(node|router)-\d+)/.source;
@@ -123,8 +129,9 @@ export function removeNodeFolder(folder: string): void {
 
 /** Returns whether a reset would delete backups or data for point-in-time recovery. It leaves a linked archive. */
 export function hasArchives(directory: string): boolean {
-  const folder = join(directory, archiveFolder);
-  return entryAt(folder)?.isDirectory() === true && readdirSync(folder).some((name) => uuid.test(name));
+  return ["", ...readdirSync(directory).filter((name) => region.test(name) && isFolder(join(directory, name)))]
+    .map((name) => archivePath(directory, name))
+    .some((folder) => entryAt(folder)?.isDirectory() === true && readdirSync(folder).some((name) => uuid.test(name)));
 }
 
 /**

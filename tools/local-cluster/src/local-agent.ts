@@ -76,6 +76,8 @@ export async function askAgent(
 
 export interface AgentProcess {
   readonly ended: boolean;
+  /** Whether it ended because somebody asked for that. */
+  readonly wasStopped: boolean;
 }
 
 /** Starts the agent in its own session, so that neither Ctrl-C nor closing the terminal stops it. */
@@ -108,8 +110,10 @@ export function spawnAgent(directory: string, cluster: LocalCluster): AgentProce
     },
   });
   closeSync(output);
-  const agent = { ended: false };
-  child.once("exit", () => (agent.ended = true));
+  const agent = { ended: false, wasStopped: false };
+  child.once("exit", (code, signal) =>
+    Object.assign(agent, { ended: true, wasStopped: code === 0 || signal === "SIGTERM" }),
+  );
   child.once("error", () => (agent.ended = true));
   child.unref();
   if (child.pid !== undefined) writePid(directory, agentName, child.pid);

@@ -23,7 +23,7 @@ import { forgetInMemoryData, forgetPids } from "./directory-layout.ts";
 import { lockDirectory } from "./directory-lock.ts";
 import { keyFileOf, nodeFolders, rejectEncryptionInMemory, settleKeyOfStart } from "./local-key.ts";
 import { root } from "./installation.ts";
-import { killOrphans } from "./orphans.ts";
+import { killOrphans, namesRunningAgent } from "./orphans.ts";
 import { lenientTableWarnings, withLeniencyAdvice } from "./lenient-tables.ts";
 import { agentReport, allProcesses, askAgent, fetchJsonOf, spawnAgent } from "./local-agent.ts";
 import {
@@ -186,6 +186,14 @@ function recoverFromPowerCut({ directory, notify }: StartOptions): void {
   }
 }
 
+function warnOfLiveCopy({ directory, notify }: StartOptions): void {
+  if (!namesRunningAgent(directory)) return;
+  notify?.(
+    `${directory} was copied while its cluster was running, so it may be inconsistent. ` +
+      "For a reliable copy, stop that cluster and copy it again.",
+  );
+}
+
 /** Rejects --in-memory where stored data would be hidden by an empty cluster with other credentials. */
 function rejectStorageChange({ inMemory, directory }: StartOptions): void {
   if (inMemory !== true || (nodeFolders(directory).length === 0 && keyFileOf(directory) === undefined)) return;
@@ -211,6 +219,7 @@ async function startAfresh(options: StartOptions, last: LocalCluster | undefined
   if (options.inMemory !== true) await checkRocksDb();
   const own = readLocalCluster(directory);
   const killedOrphans = own === undefined ? [] : await killOrphans(directory, own);
+  if (own === undefined && last?.inMemory !== true) warnOfLiveCopy(options);
   forgetPids(directory);
   if (last?.inMemory === true) forgetInMemoryData(directory);
   if (last !== undefined && last.tls === undefined && options.auth !== false) {
@@ -301,6 +310,7 @@ async function launch(cluster: LocalCluster, options: StartOptions): Promise<Ser
   const agent = embedded === undefined ? spawnAgent(directory, cluster) : undefined;
   const fetchJson = embedded?.fetchJson ?? fetchJsonOf(directory);
   return untilServed(fetchJson, cluster, { ...options, rootKey }, async () => {
+    if (agent?.wasStopped === true) throw new ClusterError("The cluster was stopped before it had started.");
     if (agent?.ended === true) throw logs.failure(agentName, "see below");
     const processes = await allProcesses(fetchJson, cluster);
     // The agent restarts a crashed process, which would fail in the same way.

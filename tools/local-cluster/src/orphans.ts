@@ -31,6 +31,11 @@ export async function killOrphans(directory: string, cluster: LocalCluster): Pro
   return ended;
 }
 
+/** Returns whether a copy of a directory names an agent that still runs, and so was made while its cluster ran. */
+export function namesRunningAgent(copy: string): boolean {
+  return recordedPids(copy).some(({ name, pid }) => name === agentName && commandLineOf(pid).includes("--manifest"));
+}
+
 /** Returns whether a process may still hold its ports. One that is exiting loses its command line first. */
 function holdsPorts(pid: number): boolean {
   if (!existsSync("/proc/self/stat")) return commandLineOf(pid) !== "";

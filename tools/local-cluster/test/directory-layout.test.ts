@@ -46,3 +46,9 @@ test("a reset neither deletes nor announces the backups of a linked archive, whi
   deleteLocalCluster(data);
   assert.deepEqual([existsSync(description), defaultDirectoryIn(project)], [true, data]);
 });
+
+test("a reset announces the backups of a further region", (context) => {
+  const { data } = claimedIn(context);
+  plant(join(data, "us-west-2/archive/3f2b8c1e-9d4a-4c6b-8e2f-1a2b3c4d5e6f/descriptions/1-first"));
+  assert.equal(hasArchives(data), true);
+});

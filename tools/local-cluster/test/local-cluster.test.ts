@@ -155,7 +155,9 @@ for (const version of ["this", "an older"]) {
     assert.equal(await stopLocalCluster(directory), undefined);
     assert.equal(azimuth(directory, "reset", "--yes").status, 0);
     copy();
-    const started = await startLocalCluster({ ...options, directory });
+    const said: string[] = [];
+    const started = await startLocalCluster({ ...options, directory, notify: (message) => said.push(message) });
+    assert.equal(said.filter((message) => message.includes("was copied while its cluster was running")).length, 1);
     assert.deepEqual(
       [started.alreadyRan, started.killedOrphans, started.cluster.options?.accountId],
       [false, [], "123456789012"],
@@ -330,6 +332,15 @@ test("a service that exits while starting is named, with its output, and nothing
   });
   await assert.rejects(startLocalCluster(options), /node-\d exited while starting \(code 70\)[^]*disk is on fire/);
   assert.equal(await stopLocalCluster(options.directory), undefined);
+});
+
+test("a start that is stopped meanwhile says so", async (context) => {
+  const options = setUp(context, { "request-router": "setInterval(() => undefined, 1000);" });
+  const started = assert.rejects(startLocalCluster(options), {
+    message: "The cluster was stopped before it had started.",
+  });
+  await until("the router runs", () => existsSync(join(options.directory, "pids", "router-1.pid")));
+  await Promise.all([stopLocalCluster(options.directory), started]);
 });
 
 test("a later start keeps the archive that was named, and a reset warns of its backups", async (context) => {

@@ -1,7 +1,7 @@
 // Formats the consumed capacity of each table, the requests that were or would have been throttled, and the hot keys.
 import { textTable } from "@azimuth/harness/report/columns.ts";
 import type { CapacityReport } from "@azimuth/operator/capacity-report.ts";
-import { capacityMessages, usageName } from "@azimuth/operator/capacity-messages.ts";
+import { capacityMessages, hotKeysScope, usageName } from "@azimuth/operator/capacity-messages.ts";
 
 const keysShown = 5;
 
@@ -23,7 +23,7 @@ export function capacityText(report: CapacityReport): string {
     .slice(0, keysShown)
     .map(({ table, key, requests, throttled }) => [table, key, String(requests), String(throttled)]);
   const keyHead = ["TABLE", "HOT KEY", "REQUESTS", "THROTTLED"];
-  const keyTable = hot.length === 0 ? "" : `\n${textTable(keyHead, hot)}\n`;
+  const keyTable = hot.length === 0 ? "" : `\n${textTable(keyHead, hot)}\n${hotKeysScope}\n`;
   return `${textTable(head, rows)}\n\n${notes}${keyTable}`;
 }
 

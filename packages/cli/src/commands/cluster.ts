@@ -85,7 +85,7 @@ export const reset = defineCommand({
   name: "reset",
   summary: "Stop the local cluster and delete its data",
   flags: { yes: { short: "y", description: "Do not ask for confirmation" }, ...dataFlag },
-  examples: [["azimuth reset --yes", "Delete all tables, credentials and logs"]],
+  examples: [["azimuth reset --yes", "Delete all tables, backups, credentials and logs"]],
   parse: ({ flags }): Input => ({ kind: "reset-cluster", data: flags.data, yes: flags.yes === true }),
   run,
 });
@@ -94,7 +94,7 @@ export const env = defineCommand({
   name: "env",
   summary: "Print the variables that point AWS tools at the cluster",
   flags: {
-    "all-services": { description: "Redirect every AWS service, so that no call reaches AWS" },
+    "all-services": { description: "Also replace an AWS_ENDPOINT_URL that names another emulator" },
     shell: {
       value: "SHELL",
       choices: shells,

@@ -14,9 +14,9 @@ export const drillAll = defineCommand({
   details:
     "It starts the service in three zones, and runs the scenarios in turn. The scenarios inject each fault " +
     "into each call of each route, make DynamoDB fail in seven ways under load, restart the instances, and " +
-    "take down each zone. The command then lists each problem once, with its place and its fix. It uses the " +
-    "running cluster, or else starts a temporary one. Ctrl-C ends it and reports the finished scenarios. See " +
-    "docs/guides/services.md.\n\n" +
+    "take down each zone. The command then lists each problem once, with its place and its fix. The service " +
+    "gets a temporary cluster, unless you name one or it has its own, as in Compose. Ctrl-C ends the command and " +
+    "reports the finished scenarios. See docs/guides/services.md.\n\n" +
     "Exit codes: 0 passed or fixed, 1 failed, 2 no verdict (docs/troubleshooting.md).",
   arguments: [
     {
@@ -34,7 +34,7 @@ export const drillAll = defineCommand({
     },
     recheck: {
       value: "PROBLEM",
-      description: "Check whether this problem of the last run is fixed, using that run's options",
+      description: "Check whether the problem with this number or key is fixed, using the last run's options",
     },
     accept: { description: "Record the problems, so that later runs fail only for new ones" },
     accepted: { value: "FILE", description: "The file for --accept (default: azimuth-accepted.json)" },

@@ -67,7 +67,8 @@ export const drillRun = defineCommand({
   name: "drill run",
   summary: "Run drills",
   details:
-    "It uses the running cluster, or else starts a temporary one. " +
+    "A built-in load uses the running cluster, or else a temporary one. Your own program, service, script or " +
+    "setup gets a temporary cluster, unless you name one. " +
     "With --service, your HTTP service runs in each zone, and its users decide the verdict. With PROGRAM, " +
     "only your application's DynamoDB calls are measured. Ctrl-C ends the drill and heals its faults. " +
     "A drill with `variants` or `repeat` compares its runs. Each has a temporary cluster, except with a Compose " +

@@ -50,6 +50,11 @@ export const importTable = defineCommand({
     key: { value: "NAME[:TYPE],...", description: "Create the table with this partition key and optional sort key" },
     types: { value: "NAME:TYPE,...", description: "The types of CSV columns, such as Zip:S,Price:N" },
     "all-text": { description: "Read every CSV column without a declared type as a string" },
+    apostrophes: {
+      value: "ACTION",
+      choices: ["keep", "remove"],
+      description: "Whether to keep or remove the apostrophe of CSV cells such as '=1",
+    },
     encoding: { value: "NAME", description: "The character encoding, such as windows-1252" },
     "from-table": { value: "NAME", description: "The table to read from a file that contains several" },
     skip: { value: "ROWS", description: "Continue an interrupted import after this many rows" },
@@ -60,7 +65,10 @@ export const importTable = defineCommand({
     ["azimuth import music.jsonl Music", "Add items to an existing table"],
   ],
   parse({ flags, args: [file = "", table = ""] }): ImportCommand {
-    const fromTable = flags["from-table"];
+    const { "from-table": fromTable, apostrophes } = flags;
+    if (apostrophes !== undefined && apostrophes !== "keep" && apostrophes !== "remove") {
+      throw new UsageError(`--apostrophes is keep or remove, not ${apostrophes}`);
+    }
     if (!/^\d{1,15}$/.test(flags.skip ?? "0")) throw new UsageError(`--skip is a number of rows, not ${flags.skip}`);
     return {
       kind: "import-table",
@@ -71,6 +79,7 @@ export const importTable = defineCommand({
       types: parseTypes(flags.types),
       allText: flags["all-text"] === true,
       encoding: flags.encoding,
+      ...(apostrophes === undefined ? {} : { apostrophes }),
       ...(fromTable === undefined ? {} : { fromTable }),
       ...(flags.skip === undefined ? {} : { skip: Number(flags.skip) }),
     };

@@ -21,8 +21,9 @@ export function costText({ prices, tables, problems }: CostReport): string {
     "",
     costTable("PER MONTH", tables, ({ month }) => month),
     "",
-    "A month extrapolates the last hour and includes storage. Provisioned capacity covers the busiest minute of the",
-    "last hour at 70% utilisation. IA is the table class Standard-Infrequent Access. The free tier is ignored.",
+    "A month extrapolates the last hour, or the time since a table's first request if that is shorter, and includes",
+    "storage. Provisioned capacity covers the busiest minute of the last hour at 70% utilisation. IA is the table",
+    "class Standard-Infrequent Access. The free tier is ignored.",
     ...problems,
   ].join("\n")}\n`;
 }

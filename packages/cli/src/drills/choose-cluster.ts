@@ -1,4 +1,5 @@
-// Chooses the cluster of a drill: the one that is named or running, or else a temporary one.
+// Chooses the cluster of a drill: the one that is named or running, or else a temporary one. The user's own code may
+// write to any table, so it gets the running cluster only if that is named.
 import type { Drill } from "@azimuth/drills/spec/drill.ts";
 import { fetchJsonOf } from "@azimuth/local-cluster/local-agent.ts";
 import { readLocalCluster } from "@azimuth/local-cluster/local-files.ts";
@@ -50,7 +51,12 @@ export async function usesRunningCluster(
   }
   // Without traffic of its own, a drill watches an application that already has a cluster.
   const hasTraffic = (drill.load ?? drill.run ?? drill.service?.run) !== undefined;
-  return isNamed || !hasTraffic || (!isTyped && (await isRunning(context.invocation.defaultData)));
+  if (isNamed || !hasTraffic) return true;
+  return !isTyped && !runsUsersCode(drill) && isRunning(context.invocation.defaultData);
+}
+
+function runsUsersCode({ setup, run, service, load }: Drill): boolean {
+  return (setup ?? run ?? service?.run ?? load?.script) !== undefined;
 }
 
 /** Calls `work` with the command for the chosen cluster, and returns its exit code. */
@@ -61,7 +67,12 @@ export async function onSomeCluster<Command extends ClusterChoice>(
   work: (command: Command) => Promise<number>,
 ): Promise<number> {
   if (await usesRunningCluster(context, drill, command)) return work(command);
-  const { options = {} } = command.start ?? {};
+  const { options = {}, isTyped = false } = command.start ?? {};
+  const { defaultData, shown } = context.invocation;
+  const hint =
+    !isTyped && (await isRunning(defaultData))
+      ? ` \`--data ${shown(defaultData)}\` uses the running one, whose tables then keep the drill's writes.`
+      : "";
   let isInterrupted = false;
   // This handler stays until the cluster has stopped, so that a signal never prevents the clean-up.
   const removeHandlers = onInterrupt(() => (isInterrupted = true));
@@ -69,7 +80,7 @@ export async function onSomeCluster<Command extends ClusterChoice>(
     const launch = withRegionsFor(drill, { data: undefined, options: { ...options, singleProcess: true } });
     const temporary = await launchCluster(context, launch);
     try {
-      context.print("The drill has a temporary cluster.\n");
+      context.print(`The drill has a temporary cluster.${hint}\n`);
       return isInterrupted
         ? exitCodes.none
         : await work({ ...command, temporary, where: { console: undefined, data: temporary.directory } });

@@ -42,7 +42,9 @@ export function findEarlier({ invocation }: CommandContext, name: string, report
   if (earlier === undefined) {
     throw new CommandError(`There is no list of problems in ${join(reports, "all.json")}: run \`drill all\` first.`);
   }
-  const problem = earlier.find(({ number, key, keys }) => [String(number), key, ...keys].includes(name));
+  const problem =
+    earlier.find(({ number, key }) => [String(number), key].includes(name)) ??
+    earlier.find(({ keys }) => keys.includes(name));
   if (problem !== undefined) return { problem, earlier };
   throw new CommandError(
     `The last run has no problem ${visible(name)}; it found ${earlier.length || "none"}. ` +

@@ -1,7 +1,14 @@
 // Lets a drill run the user's service on this machine, or use its containers. Each local instance has an AWS guard of
 // its own, whose endpoint is the instance's relay.
 import type { DrillDeps } from "@azimuth/drills/run/drill-deps.ts";
-import type { Guard, GuardEvents, GuardSpec, ProgramOptions } from "@azimuth/harness/guard/guard.ts";
+import {
+  allowsAws,
+  type Guard,
+  type GuardEvents,
+  type GuardSpec,
+  type ProgramOptions,
+} from "@azimuth/harness/guard/guard.ts";
+import { OutsideHosts } from "@azimuth/harness/guard/outside-hosts.ts";
 import { openGuard } from "@azimuth/harness/guard/real-guard.ts";
 import type { OpenDeployment } from "@azimuth/zonal-service/deployment.ts";
 import type { ServiceOptions } from "../commands/service-flags.ts";
@@ -12,8 +19,11 @@ export interface ServiceHost {
   readonly openDeployment: OpenDeployment;
   /** Returns what the drill's guard and those of its instances have seen. */
   takeEvents(): GuardEvents;
+  readonly outside: OutsideHosts;
   /** Returns whether the service was started and did not become ready. */
   hasFailedStart(): boolean;
+  /** Whether the service has got a request. */
+  hasTraffic(): boolean;
 }
 
 export interface ContainerOptions {
@@ -40,7 +50,9 @@ export function hostService(
   const events: GuardEvents[] = [];
   // A fault closes these ports, so a refusal there does not show a wrong endpoint.
   const backendPorts = new Set<number>();
+  const outside = new OutsideHosts();
   let hasFailedStart = false;
+  let hasTraffic = false;
   const openOwnGuard = async (
     spec: Pick<GuardSpec, "target" | "env" | "variables">,
     knownPorts: readonly number[],
@@ -57,6 +69,7 @@ export function hostService(
     return { ...own, close: () => (events.push(own.takeEvents()), own.close()) };
   };
   return {
+    outside,
     async openDeployment(request) {
       const { openRealDeployment } = await import("@azimuth/zonal-service/real-deployment.ts");
       const deployment = await openRealDeployment(
@@ -67,14 +80,20 @@ export function hostService(
           environment,
           commandEnvironment: guard.environment,
           target,
+          outside: allowsAws({ allowAws, environment }) ? undefined : outside,
           openGuard: openOwnGuard,
           allowsRemote: allowRemote,
           containers: composed && { ...composed, kind: "drill" },
         },
-        restartsInstances ? { ...request, isRestart: true } : request,
+        {
+          ...request,
+          ...(restartsInstances && { isRestart: true }),
+          onRequest: (headers) => ((hasTraffic = true), request.onRequest(headers)),
+        },
       );
       return {
         ...deployment,
+        send: (...message) => ((hasTraffic = true), deployment.send(...message)),
         async start(ending) {
           await deployment.start(ending).catch((error: unknown) => {
             hasFailedStart = true;
@@ -85,6 +104,7 @@ export function hostService(
       };
     },
     hasFailedStart: () => hasFailedStart,
+    hasTraffic: () => hasTraffic,
     takeEvents() {
       const all = [guard.takeEvents(), ...events.splice(0)];
       return {

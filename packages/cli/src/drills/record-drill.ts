@@ -1,5 +1,6 @@
 // Runs `azimuth drill record`. The service starts twice: for the recording, and for the rehearsal, which on a temporary
 // cluster finds the tables as `drill all` will. Whatever can be refused is refused before the user records.
+import { concealedOptions } from "@azimuth/drills/evidence/conceal.ts";
 import { setupFailure } from "@azimuth/drills/run/application.ts";
 import type { Drill } from "@azimuth/drills/spec/drill.ts";
 import type { DrillDeps } from "@azimuth/drills/run/drill-deps.ts";
@@ -27,7 +28,7 @@ import { projectSecrets } from "../project-secrets.ts";
 import { onInterrupt } from "../terminal/on-interrupt.ts";
 import { inMemory, onSomeCluster } from "./choose-cluster.ts";
 import { findServiceDrill } from "./drill-files.ts";
-import { keepRecording, openOutput, readHarFile, type Output, type RecordDrill } from "./record-files.ts";
+import { keepRecording, openOutput, readHarFile, reviewAdvice, type Output, type RecordDrill } from "./record-files.ts";
 import { exitCodes } from "./report-files.ts";
 import { lineOf } from "./run-all.ts";
 import { inComposeProject, runOnce } from "./run-drill.ts";
@@ -127,14 +128,14 @@ async function rehearse(plan: Plan, draft: Draft, output: Output): Promise<boole
   const secrets = projectSecrets(context);
   print(secrets.removeFrom(rehearsalText(draft, warnings)));
   if (descriptionByVariable === undefined) return false;
-  print(`Wrote ${file}.\n\n`);
+  print(`Wrote ${file}.\n${reviewAdvice}\n\n`);
   const place = plan.drill.service.compose === undefined ? "" : ", and pass it to `run` with -e";
   for (const [variable, description] of descriptionByVariable) {
     print(visibleLines(`First set the environment variable ${variable} to ${description}${place}.\n`));
   }
+  const next = lineOf(context, concealedOptions({ "service-from": file, ...options, only: "calls" }, secrets));
   print(
-    `Next: ${secrets.removeFrom(lineOf(context, { "service-from": file, ...options, only: "calls" }))}\n` +
-      "When that passes, run it without --only for the outages under load, which take much longer.\n",
+    `Next: ${next}\n` + "When that passes, run it without --only for the outages under load, which take much longer.\n",
   );
   return true;
 }

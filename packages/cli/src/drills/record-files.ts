@@ -36,6 +36,9 @@ export interface Output {
 
 type Fields = Readonly<Record<string, object | undefined>>;
 
+export const reviewAdvice =
+  "Read this file before you commit it. Its literal values are as recorded, and may include unrecognized credentials.";
+
 /** Throws an OutputError if the file cannot or must not be written. */
 export async function openOutput(context: CommandContext, command: RecordDrill, service: ServiceSpec): Promise<Output> {
   const [{ file, force, serviceFrom }, { folder }] = [command, context.invocation];
@@ -65,7 +68,7 @@ export async function openOutput(context: CommandContext, command: RecordDrill, 
         const last = journeys.flat().at(-1);
         if (last === undefined) return undefined;
         const { text, useByVariable } = drillText(draft.index, journeys, head);
-        const whole = `# \`azimuth drill record\` wrote this file. ${remark}\n${text}`;
+        const whole = `# \`azimuth drill record\` wrote this file. ${remark}\n# ${reviewAdvice}\n${text}`;
         last.omission = isRehearsed ? excessOfYaml(whole) : undefined;
         if (last.omission !== undefined) continue;
         writeOutput(output(), withoutProjectSecrets(context, "drill.yaml", whole));

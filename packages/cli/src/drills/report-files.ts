@@ -1,6 +1,6 @@
 // Names and writes the report files of drills, comparisons and experiments. A report replaces only an earlier report,
-// and one of real runs is first moved aside (earlier-reports.ts).
-import { existsSync, readdirSync } from "node:fs";
+// which is first moved aside (earlier-reports.ts).
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { gzipSync } from "node:zlib";
 import type { Comparison } from "@azimuth/drills/judge/compare/comparison.ts";
@@ -90,10 +90,16 @@ export function keepEarlierVerdict(path: string): void {
   findEarlierReports(path, ["html", "json", "xml"])(`${path}.`);
 }
 
-/** Renames the reports at `path` if the other engine has written them, because both use the name of the file. */
+/**
+ * Renames the reports at `path` if the other engine has written them, because both use the name of the file. Before a
+ * simulation's report, it also moves those of earlier simulations aside.
+ */
 export function keepOtherReports({ warn, invocation }: CommandContext, path: string, own: "real" | "simulated"): void {
-  if (own === "simulated") for (const extension of sharedExtensions) removeGenerated(`${path}.simulated.${extension}`);
   const earlier = existsSync(`${path}.series.csv`) ? "simulated" : "real";
+  if (own === "simulated") {
+    const renamed = sharedExtensions.map((extension) => `simulated.${extension}`);
+    findEarlierReports(path, [...renamed, ...(earlier === own ? sharedExtensions : []), "trace.txt"])(`${path}.`);
+  }
   if (earlier === own || !isGenerated(`${path}.html`)) return;
   if (earlier === "real") findEarlierReports(`${path}.real`, sharedExtensions)();
   for (const extension of sharedExtensions) {
@@ -123,6 +129,14 @@ export function writeParts(context: SecretsContext, path: string, parts: Iterabl
   writeOutput(reportAt(path), masked());
 }
 
+/** Writes a failure file among the reports at `path`, and first moves another one of that name aside. */
+export function writeFailureFile(context: SecretsContext, path: string, file: string, text: string): void {
+  if (isGenerated(file) && readFileSync(file, "utf8") !== withoutProjectSecrets(context, file, text)) {
+    findEarlierReports(path, [file.slice(path.length + 1)])(file);
+  }
+  writeParts(context, file, [text]);
+}
+
 /** Calls `work` with the path that it alone may write: `wanted`, unless another drill is writing that. */
 export async function withReports<Result>(
   wanted: string,
@@ -139,11 +153,10 @@ export async function withReports<Result>(
 
 /** Like `reserveReports`, and also takes the name until it is released. */
 export function takeReports(wanted: string, options: { readonly hasRuns?: boolean }): ReportName {
-  explained({ path: dirname(wanted), shown: "The reports" }, () => makeFolders(dirname(wanted)));
+  explained({ path: dirname(wanted), shown: `The reports in ${dirname(wanted)}` }, () => makeFolders(dirname(wanted)));
   const name = takeReportName(wanted);
   try {
     reserveReports(name.path, options);
-    earlierFolderOf(name.path);
     return name;
   } catch (error) {
     name.release();
@@ -157,10 +170,11 @@ export function takeReports(wanted: string, options: { readonly hasRuns?: boolea
  */
 export function reserveReports(path: string, { hasRuns = false } = {}): void {
   const folder = hasRuns ? path : dirname(path);
-  explained({ path: folder, shown: "The reports" }, () => makeFolders(folder));
+  explained({ path: folder, shown: `The reports in ${folder}` }, () => makeFolders(folder));
   for (const engine of ["", ".real", ".simulated"]) {
     for (const extension of extensions) checkOutput(reportAt(`${path}${engine}.${extension}`));
   }
+  earlierFolderOf(path);
   if (!hasRuns) return;
   const variants = readdirSync(path, { withFileTypes: true }).filter((entry) => entry.isDirectory());
   for (const each of [path, ...variants.map(({ name }) => join(path, name))]) {

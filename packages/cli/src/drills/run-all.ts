@@ -10,6 +10,7 @@ import { listProblems } from "@azimuth/drills/judge/all/list-problems.ts";
 import {
   hasRecurred,
   judgeRecheck,
+  mayHaveMissed,
   routesToRecheck,
   scenariosToRecheck,
   type Recheck,
@@ -172,6 +173,8 @@ async function runAndReport(context: CommandContext, { deps, console }: OpenedCl
         report: (message) => print(`${erase}  ${message}\n`),
         isInterrupted: () => isInterrupted || done.some((result) => recheck && hasRecurred(recheck.problem, result)),
         isKnown,
+        mayHaveMissed: (verdicts) =>
+          recheck !== undefined && done.length === 0 && mayHaveMissed(recheck.problem, verdicts),
         start(own, each, position) {
           current = startDrill(own, each, {
             watch: ({ event }) => event.kind !== "second" && showProgress(position, each.description, event.message),
@@ -237,7 +240,7 @@ function describeRun(
     command,
     options: isStored ? options : undefined,
     service: secrets.removeFrom(serviceTitleOf(drill)),
-    problems: listProblems(done, (number) => `${start} --recheck ${number}`),
+    problems: listProblems(done, (key) => `${start} --recheck ${key}`),
   };
 }
 

@@ -19,6 +19,7 @@ import { startDrill, type DrillOptions, type RunningDrill } from "@azimuth/drill
 import { Ending } from "@azimuth/harness/sleep.ts";
 import { scaleTime } from "@azimuth/drills/spec/time-scale.ts";
 import { allowsAws, type GuardSpec, type ProgramOptions } from "@azimuth/harness/guard/guard.ts";
+import { outsideText } from "@azimuth/harness/guard/outside-hosts.ts";
 import { commandText, type CommandLine } from "@azimuth/harness/programs/program.ts";
 import { startRealProgram } from "@azimuth/harness/programs/real-program.ts";
 import { isRunning, type ClusterChoice } from "./choose-cluster.ts";
@@ -249,7 +250,7 @@ async function runOnCluster(
   const planned = { commands: programs, folder: context.invocation.folder };
   return withGuard(context, { ...spec, programs: planned }, async (guard) => {
     const since = opened.deps.clock.wallNow();
-    const { openDeployment, takeEvents, hasFailedStart } = hostService(context, opened.deps, {
+    const { openDeployment, takeEvents, hasFailedStart, hasTraffic, outside } = hostService(context, opened.deps, {
       command,
       target,
       guard,
@@ -269,7 +270,9 @@ async function runOnCluster(
     const isSystem = drill.service?.backends !== undefined;
     const hasStarted = drill.service !== undefined && code === exitCodes.failed && !hasFailedStart();
     const advice = { tableFlags, redirect, noRequestText, isSystem, hasStarted, hasFailedStart: hasFailedStart() };
-    await explainOutcome(context, { ...source, ...advice, since, hasFailed, events: takeEvents() });
+    const hasNoTraffic = drill.service !== undefined && hasFailed && !hasTraffic();
+    await explainOutcome(context, { ...source, ...advice, hasNoTraffic, since, hasFailed, events: takeEvents() });
+    if (outside.all.length > 0) context.warn(outsideText(outside.all));
     return code;
   });
 }

@@ -82,6 +82,6 @@ function findProgram({ invocation, environment }: CommandContext, name: Exercise
   if (python !== undefined) return { command: [python, file], folder, environment };
   throw new CommandError(
     "No Python with boto3 is on the PATH: run `pip install boto3`, or give the command " +
-      "after --. Azimuth's container runs only the starters of --language javascript.",
+      "after --. Without Python, as in Azimuth's container, begin with `exercise new --language javascript`.",
   );
 }

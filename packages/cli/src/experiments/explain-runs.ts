@@ -9,7 +9,7 @@ import { firstWritable } from "@azimuth/foundation/disk/real-own-files.ts";
 import { visible } from "@azimuth/foundation/text/words.ts";
 import type { Ending } from "@azimuth/harness/sleep.ts";
 import type { CommandContext } from "../context.ts";
-import { writeParts } from "../drills/report-files.ts";
+import { writeFailureFile } from "../drills/report-files.ts";
 import { projectSecrets } from "../project-secrets.ts";
 import { withReferences } from "./secret-params.ts";
 import type { WorkerPool } from "./worker-pool.ts";
@@ -59,7 +59,7 @@ export function explainDeps(context: CommandContext, { experiment }: Simulation,
     save(point, text) {
       // The user may have edited an earlier failure file, or kept it as a regression test.
       const output = firstWritable(`${path}.failure${experiment.points.length === 1 ? "" : `-${point + 1}`}`, "yaml");
-      if (!isConsole) writeParts(context, output.path, [text]);
+      if (!isConsole) writeFailureFile(context, path, output.path, text);
       return lineOf(output.path);
     },
     commandOf: (seed) => lineOf(file, ` --seed ${seed} --repeat 1`),

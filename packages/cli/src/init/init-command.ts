@@ -38,12 +38,6 @@ const anyEndpoint: ProposedSetting = {
   reason: "DynamoDB calls go to Azimuth, whichever local endpoint they name.",
 };
 
-const anyDefinition: ProposedSetting = {
-  name: "lenient-tables",
-  value: true,
-  reason: "Table definitions that only emulators accept get a warning, not an error.",
-};
-
 export async function runInit({ invocation, print, warn }: CommandContext, input: InitCommand): Promise<void> {
   const { folder } = invocation;
   const file = settingsFileNames.find((name) => entryAt(join(folder, name))) ?? settingsFileNames[0];
@@ -82,7 +76,7 @@ async function inspect(whole: Project, { command }: InitCommand): Promise<Requir
       [tox, ci, findMakeJob(project)].filter((job) => job !== undefined),
       emulators.isOwn,
     ),
-    { settings: [anyEndpoint, anyAccessKey, anyDefinition], notes: notesOnProject(project) },
+    { settings: [anyEndpoint, anyAccessKey], notes: notesOnProject(project) },
     await proposeTables(project, chosen),
     emulators,
   ];

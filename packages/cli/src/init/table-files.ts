@@ -6,6 +6,7 @@ import { commandText, type CommandLine } from "@azimuth/harness/programs/program
 import { readTableFiles } from "@azimuth/harness/tables/real-table-files.ts";
 import { tableFileKind } from "@azimuth/harness/tables/table-file-kind.ts";
 import { TemplateError } from "@azimuth/harness/templates/document.ts";
+import { lenientTableWarnings } from "@azimuth/local-cluster/lenient-tables.ts";
 import { findLines, type LineMatch, type Project } from "./project-files.ts";
 import type { Proposal, ProposedSetting } from "./proposal.ts";
 
@@ -22,6 +23,7 @@ export async function proposeTables({ folder, files }: Project, command: Command
   const notes: string[] = [];
   const steps: string[] = [];
   const defined = new Set<string>();
+  let rejected: string | undefined;
   for (const { path, kind } of kinds) {
     if (kind === undefined) continue;
     if (kind === "jest" && preset !== undefined) {
@@ -38,16 +40,22 @@ export async function proposeTables({ folder, files }: Project, command: Command
     }
     try {
       const notify = (warning: string): void => void notes.push(warning.replaceAll(join(folder, "/"), ""));
-      const names = (await readTableFiles([join(folder, path)], { notify })).map(({ name }) => name);
+      const tables = await readTableFiles([join(folder, path)], { notify });
+      const names = tables.map(({ name }) => name);
       const repeated = names.find((name) => defined.has(name));
       if (repeated !== undefined) notes.push(`${path} is not in \`tables\`, because another file defines ${repeated}.`);
       if (repeated !== undefined || names.length === 0) continue;
       for (const name of names) defined.add(name);
       settings.push({ name: "tables", value: path, reason: `This file defines ${names.join(", ")}.` });
+      if (lenientTableWarnings(tables).length > 0) rejected ??= path;
     } catch (error) {
       if (!(error instanceof TemplateError)) throw error;
       steps.push(`Add ${path} to \`tables\` once this is resolved: ${error.message.replace(join(folder, "/"), "")}`);
     }
+  }
+  if (rejected !== undefined) {
+    const reason = `DynamoDB rejects a table of ${rejected}. Each run says why; correct it, and remove this setting.`;
+    settings.push({ name: "lenient-tables", value: true, reason });
   }
   const [byCli] = findLines(files, /\bdynamodb\b.*\screate-table\b/);
   if (byCli !== undefined && creation === undefined && settings.length === 0) {

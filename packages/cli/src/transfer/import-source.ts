@@ -132,8 +132,8 @@ export class Source {
   ): Promise<AsyncIterable<ReadRow>> {
     const format = await this.#format();
     if (!isSheet(format)) return this.#items(format, wanted.key.partition.name);
-    const { decimalMark, types, allText } = this.#command;
-    const options = { ...wanted, separator: this.#separator(format), decimalMark, types, allText };
+    const { decimalMark, types, allText, apostrophes } = this.#command;
+    const options = { ...wanted, separator: this.#separator(format), decimalMark, types, allText, apostrophes };
     const plan = await surveyCsv(() => this.#watchedText(progress), options);
     for (const note of plan.notes) progress.note(`${note}.`);
     return csvItems(this.#text(), plan);

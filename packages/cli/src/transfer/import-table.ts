@@ -17,7 +17,7 @@ import { ErrorFile, type BadRow } from "./error-file.ts";
 import { Source } from "./import-source.ts";
 import { openInput, type InputFile } from "./input-file.ts";
 import { counted, importProgress, Progress, type ProgressOutput } from "./progress.ts";
-import { SeenKeys } from "./seen-keys.ts";
+import { repeatsText, SeenKeys } from "./seen-keys.ts";
 import type { TableClient } from "./table-client.ts";
 import { keyOfTable, createTable, checkSameKey } from "./table-key.ts";
 import type { ImportCommand } from "./transfer-input.ts";
@@ -169,11 +169,4 @@ function keyText(value: string | Uint8Array): string {
 function adviceAfter(rows: number, { isFileDamaged = false } = {}): string {
   const repair = isFileDamaged ? "repair the file first, then " : "";
   return `To import the rest, ${repair}repeat the command${rows === 0 ? "" : ` with --skip ${rows}`}.`;
-}
-
-function repeatsText({ repeated, firstRepeated, isExact }: SeenKeys): string {
-  return repeated === 0
-    ? ""
-    : `; ${isExact ? "" : "at least "}${repeated.toLocaleString("en")} of them replaced an ` +
-        `earlier one with the same key, the first on ${firstRepeated}`;
 }

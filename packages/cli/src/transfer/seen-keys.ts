@@ -1,7 +1,7 @@
 // Counts the rows of an import that repeat the key of an earlier row, and so replace it. It keeps a 53-bit hash of each
 // key in a hash table of fixed size, so memory is constant. A full table finds only the keys that it has.
 const slots = 2 ** 21;
-const keysMax = slots * 0.7;
+const keysMax = Math.ceil(slots * 0.7);
 
 export class SeenKeys {
   readonly #hashes = new Float64Array(slots);
@@ -27,6 +27,17 @@ export class SeenKeys {
       this.firstRepeated ??= place;
     }
   }
+}
+
+/** Returns the clause that ends an import's summary, which is empty only if no key was repeated. */
+export function repeatsText({ repeated, firstRepeated, isExact }: SeenKeys): string {
+  if (repeated === 0) {
+    return isExact ? "" : `; only the first ${keysMax.toLocaleString("en")} keys were checked for repetitions`;
+  }
+  return (
+    `; ${isExact ? "" : "at least "}${repeated.toLocaleString("en")} of them replaced an ` +
+    `earlier one with the same key, the first on ${firstRepeated}`
+  );
 }
 
 /** Combines two FNV-style hashes. The result is never 0, which marks an empty slot. */

@@ -1,5 +1,6 @@
 // The parsed input of `azimuth export` and `azimuth import`.
 import type { AttributeType, KeyType } from "@azimuth/model/attribute-value.ts";
+import type { Apostrophes } from "@azimuth/transfer/csv/apostrophe-guess.ts";
 import type { DecimalMark } from "@azimuth/transfer/csv/cell-numbers.ts";
 import type { Format } from "@azimuth/transfer/formats.ts";
 import type { Where } from "../where.ts";
@@ -29,6 +30,7 @@ export interface ImportCommand extends Omit<ExportCommand, "kind" | "force"> {
   readonly key: readonly KeyAttributeSpec[];
   readonly types: ReadonlyMap<string, AttributeType>;
   readonly allText: boolean;
+  readonly apostrophes?: Apostrophes;
   readonly encoding: string | undefined;
   /** The table to read from a request file or a NoSQL Workbench model. */
   readonly fromTable?: string;

@@ -31,6 +31,7 @@ export interface SingleProcessCluster extends StartedCluster {
 }
 
 const anyKey: Credentials = { accessKeyId: "any", secretAccessKey: "any" };
+const deletedDirectories: string[] = [];
 
 /**
  * Resolves when the cluster serves requests. A port that is 0 or omitted is any free one. Paths in the options must be
@@ -40,7 +41,9 @@ export async function startSingleProcess(options: SingleProcessOptions = {}): Pr
   const isTemporary = options.directory === undefined;
   const directory = resolve(options.directory ?? makeTemporaryFolder("azimuth-"));
   const cleanUp = (): void => {
-    if (isTemporary) rmSync(directory, { recursive: true, force: true });
+    if (!isTemporary) return;
+    rmSync(directory, { recursive: true, force: true });
+    if (deletedDirectories.push(directory) === 1) process.once("exit", deleteAgain);
   };
   let embedded: EmbeddedCluster | undefined;
   try {
@@ -73,4 +76,9 @@ export async function startSingleProcess(options: SingleProcessOptions = {}): Pr
     cleanUp();
     throw error;
   }
+}
+
+/** A write to the archive that was in flight at the stop may have created its folders again. */
+function deleteAgain(): void {
+  for (const directory of deletedDirectories) rmSync(directory, { recursive: true, force: true });
 }

@@ -7,7 +7,7 @@ import { setTimeout as wait } from "node:timers/promises";
 import type { Comparison } from "@azimuth/drills/judge/compare/comparison.ts";
 import { outcomesText, type VariantRuns } from "@azimuth/drills/judge/compare/variant-runs.ts";
 import type { DrillVerdict } from "@azimuth/drills/judge/drill-verdict.ts";
-import { baselineWords, outcomeWords } from "@azimuth/drills/report/compare/comparison-wording.ts";
+import { baselineWordOf, baselineWords, outcomeWords } from "@azimuth/drills/report/compare/comparison-wording.ts";
 import { hasOwnCluster, isComparison, type Drill } from "@azimuth/drills/spec/drill.ts";
 import { checkForRealCluster } from "@azimuth/experiments/plan/real-cluster.ts";
 import { OutputError } from "@azimuth/foundation/disk/real-own-files.ts";
@@ -202,12 +202,10 @@ function summaryText(
 ): string {
   const paint = painter(colour);
   const word = (each: Result["outcome"]): string => paint(outcomeWords[each], outcomeColours[each]);
-  const baselines = results.map(({ baseline = [] }) => {
-    const worst = (["failed", "untested", "passed"] as const).find((each) =>
-      baseline.some(({ result }) => result === each),
-    );
-    return worst === undefined ? "" : baselineWords[worst];
-  });
+  const baselines = results.map(
+    ({ baseline = [] }) =>
+      Object.values(baselineWords).find((each) => baseline.map(baselineWordOf).includes(each)) ?? "",
+  );
   const hasBaseline = baselines.some(Boolean);
   const rows = results.map((result, position) => [
     visible(files[position] ?? ""),

@@ -122,6 +122,7 @@ export const areas: Readonly<Record<AreaName, Area>> = {
       "test/verdicts/",
       "test/upgrade/683bcd34/drills.",
       "test/compose/check-experiments.ts",
+      "test/compose/check-outside-hosts.ts",
       "test/compose/project/",
       ...folders("test/upgrade", "d0f350f3", "7367380e", "00d26476"),
       "packages/cli/test/readme-drill.",

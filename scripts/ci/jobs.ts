@@ -26,6 +26,7 @@ const scripts: readonly Job[] = [
   { path: "test/compose/check-outside.ts", stage: "containers", seconds: 60 },
   { path: "test/compose/check-walk-throughs.ts", stage: "containers", seconds: 140 },
   { path: "test/compose/check-experiments.ts", stage: "containers", seconds: 280 },
+  { path: "test/compose/check-outside-hosts.ts", stage: "containers", seconds: 70 },
 ];
 
 /** The jobs that only `--all` runs. */

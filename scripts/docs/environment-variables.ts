@@ -27,8 +27,9 @@ export const variableSections: readonly VariableSection[] = [
       AZIMUTH_TO_REGION: "The region of that endpoint. Default: us-east-1.",
       AZIMUTH_ALLOW_AWS: "`1` has the effect of --allow-aws, also on test helpers. See docs/reference/aws-guard.md.",
       AZIMUTH_ALLOW_HOSTS:
-        "The AWS hosts that a guarded program may reach, separated by commas, such as a " +
-        "CodeArtifact registry. Your credentials stay hidden.",
+        "The hosts that a guarded program may reach, separated by commas: those of AWS, such as a CodeArtifact " +
+        "registry, and outside hosts in a search or a service drill. `*` allows all outside hosts, but not AWS. " +
+        "Your credentials stay hidden.",
       AZIMUTH_MOTO: "`0` leaves the DynamoDB calls of a moto mock in moto, instead of sending them to the cluster.",
       NO_COLOR: "Any non-empty value turns off colour on a terminal, as does `TERM=dumb`.",
       TMPDIR: "The folder for temporary clusters, temporary files and Unix sockets.",

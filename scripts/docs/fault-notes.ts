@@ -5,7 +5,8 @@ import { shellBlock, table } from "./markdown.ts";
 export const notesByKind: Readonly<Record<string, readonly string[]>> = {
   kill: [
     "A silent kill freezes a real process, and kills it just before its next start. Its operating system still " +
-      "accepts new connections, and keeps the writes that were not synced; only a simulation loses those.",
+      "accepts new connections, and keeps the writes that were not synced; only a simulation loses those. The " +
+      "notes of a drill's verdict say so.",
   ],
   loss: [
     "A message counts as one packet, and there is no congestion control, so heavy loss costs less throughput than " +

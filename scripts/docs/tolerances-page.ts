@@ -29,7 +29,10 @@ export function tolerancesPage(): string {
     "These apply while runs are compared or confirmed.",
     table(
       ["name", "meaning"],
-      others.map(([name, text]) => [code(name), prose(text)]),
+      others.map(([name, text]) => [
+        code(name),
+        prose(reviewed.includes(name) ? `${text} It is listed for review.` : text),
+      ]),
     ),
     "`random-values` covers items and output. It does not cover a plain word such as `null` in place of an id, a " +
       "stored time that is hours from the others, or in a script the old value after a failed write.",

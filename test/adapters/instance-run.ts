@@ -11,7 +11,7 @@ import type { CommandLine, Environment } from "@azimuth/harness/programs/program
 import { ServiceEvidence } from "@azimuth/zonal-service/evidence.ts";
 import { hostInProcesses } from "@azimuth/zonal-service/instances/real-processes.ts";
 import { openRelay } from "@azimuth/zonal-service/network/real-relay.ts";
-import type { ServiceSpec } from "@azimuth/zonal-service/spec.ts";
+import type { DeploymentRequest } from "@azimuth/zonal-service/deployment.ts";
 import { markedLine } from "./recording.ts";
 
 export interface InstanceCall {
@@ -52,7 +52,7 @@ export async function runAsInstance(folder: string, run: CommandLine, variables:
         credentials: { accessKeyId: "key", secretAccessKey: "secret" },
       },
     },
-    { run, env: [] } as unknown as ServiceSpec,
+    { service: { run, env: [] } } as unknown as DeploymentRequest,
   );
   const [evidence, instance] = [new ServiceEvidence(clock), { name: "instance-1", zone: "az-1", region }];
   const relay = await openRelay(evidence, instance, new Map([[region, mock.port]]), host);

@@ -2,7 +2,7 @@
 // through its environment. It writes new items at a fixed rate, and reads each acknowledged one strongly consistently.
 //   GET /interval   what its calls have seen since the previous such request, once those in progress have ended
 //   GET /verify     scans the table, and counts the acknowledged items that are missing
-//   GET /import/start, /import/describe, /import/count   the methods of bulk-import.ts
+//   GET /import/start, /import/describe, /import/count, /import/delete   the methods of bulk-import.ts
 import { createServer } from "node:http";
 import { connect } from "node:net";
 import {
@@ -75,6 +75,7 @@ const routes: Record<string, () => Promise<unknown>> = {
   "/import/start": () => bulkImport.start(),
   "/import/describe": () => bulkImport.describe(),
   "/import/count": () => bulkImport.count(),
+  "/import/delete": () => bulkImport.delete(),
 };
 createServer(
   (request, response) =>

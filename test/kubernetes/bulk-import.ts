@@ -1,6 +1,7 @@
 // The ImportTable that runs during the upgrade of check.ts, into a table with a global index. application.ts calls it.
 import { setTimeout as wait } from "node:timers/promises";
 import {
+  DeleteTableCommand,
   DescribeImportCommand,
   ImportTableCommand,
   paginateScan,
@@ -65,5 +66,9 @@ export class BulkImport {
       counts.push(found, correct.size);
     }
     return counts;
+  }
+
+  delete(): Promise<unknown> {
+    return this.#client.send(new DeleteTableCommand({ TableName }));
   }
 }

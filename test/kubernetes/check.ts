@@ -115,7 +115,7 @@ async function upgradeVersion(): Promise<string> {
 async function startImport(): Promise<() => Promise<string>> {
   const { archive } = JSON.parse(await release.helm("get", "values", "db", "--all", "-o", "json"));
   if (!archive.volume.enabled) return async () => "no import ran, because the release has no archive volume";
-  const router = (await release.pods()).find(({ component }) => component === "router") as Pod;
+  const router = (await release.pods()).find(({ component }) => component === "request-router") as Pod;
   await release.kubectl("exec", router.name, "--", "sh", "-c", writeImportFile);
   assert.equal((await release.askApplication("import/start")).ImportStatus, "IN_PROGRESS");
   return async () => {
@@ -131,13 +131,15 @@ async function startImport(): Promise<() => Promise<string>> {
     const [began, ended] = [Date.parse(String(StartTime)), Date.parse(String(EndTime))];
     const pods = await release.pods();
     const replaced = pods.filter(({ component, createdAt }) => component !== "console" && createdAt < ended);
-    for (const kind of ["router", "storage-node"])
+    for (const kind of ["request-router", "storage-node"])
       assert.ok(
         replaced.some(({ component }) => component === kind),
         `The import ended before a ${kind} was replaced.`,
       );
     assert.deepEqual(await release.askApplication("import/count"), Array(4).fill(importedRows));
     await release.azimuth("scrub", "imported");
+    // The later steps would spend minutes moving this table.
+    await release.askApplication("import/delete");
     return (
       `an import took ${seconds(ended - began)}, in which ${replaced.length} of ${pods.length - 1} pods were replaced, ` +
       `and its table and index have all ${importedRows} rows; ${await checkLoad({ mayFail: false })}`

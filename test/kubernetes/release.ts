@@ -169,6 +169,7 @@ export class Release {
   async askApplication(path: "verify"): Promise<Verification>;
   async askApplication(path: "import/start" | "import/describe"): Promise<ImportTableDescription>;
   async askApplication(path: "import/count"): Promise<readonly number[]>;
+  async askApplication(path: "import/delete"): Promise<unknown>;
   async askApplication(path: string): Promise<unknown> {
     return JSON.parse(
       await this.kubectl("get", "--raw", `/api/v1/namespaces/${namespace}/pods/application:8090/proxy/${path}`),

@@ -1,7 +1,8 @@
 // Runs six real nodes under load, with random faults, planned operations and background jobs at the same time.
 //   node scripts/run.cjs test/soak/main.ts [--minutes 60] [--seed SEED]
-// It passes if the cluster then becomes fully replicated by itself, Porcupine accepts every history, and the replicas
-// are equal. It needs Go. The seed chooses the faults and operations, but real timing differs between runs.
+// It passes if every kind of fault and operation took place, the cluster then becomes fully replicated by itself,
+// Porcupine accepts every history, and the replicas are equal. A short run lacks some kinds, and so fails.
+// It needs Go. The seed chooses the faults and operations, but real timing differs between runs.
 // A failure leaves the cluster's logs and the histories in the folders that the first line names.
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -68,6 +69,7 @@ async function soak(): Promise<void> {
   say("Every partition has a leader and three current replicas.");
   for (const load of loads) await check(load);
   say((await operator.azimuth("scrub")).trim());
+  assert.deepEqual(operator.listMissing(), [], "Some kinds of faults or operations never took place.");
 }
 
 async function check(load: Rounds): Promise<void> {

@@ -28,10 +28,12 @@ const temporaryFaults = [
   "clock-jump NODE --ms 60000",
 ];
 const diskFaults = ["wipe NODE --yes", "corrupt NODE --part log", "corrupt NODE --part database"];
+const operations = ["restart", "restart", "replace", "split"];
 
 export class Operator {
   /** The number of times that each kind of fault, operation and job has succeeded. */
   readonly countByKind = new Map<string, number>();
+  readonly #restByKinds = new Map<readonly string[], readonly string[]>();
   readonly #cluster: TestCluster;
 
   constructor(cluster: TestCluster) {
@@ -53,6 +55,20 @@ export class Operator {
     this.countByKind.set(kind, (this.countByKind.get(kind) ?? 0) + 1);
   }
 
+  /** Returns the kinds of faults and operations that have not succeeded yet. */
+  listMissing(): string[] {
+    return [...new Set([...temporaryFaults, ...diskFaults, ...operations])].filter(
+      (kind) => !this.countByKind.has(kind),
+    );
+  }
+
+  /** Returns each kind once, in a random order, before it repeats one, so that a run of an hour has them all. */
+  #choose(random: Random, kinds: readonly string[]): string {
+    const [kind, ...rest] = this.#restByKinds.get(kinds) ?? [];
+    this.#restByKinds.set(kinds, kind === undefined ? random.shuffle(kinds) : rest);
+    return kind ?? this.#choose(random, kinds);
+  }
+
   /** Injects one fault, or two that overlap, and waits for their end. */
   async injectFaults(random: Random): Promise<void> {
     const isOfDisk = random.chance(0.3);
@@ -60,11 +76,11 @@ export class Operator {
       // The loss of a second replica would lose data by design, so earlier damage is found and repaired first.
       await eventually(() => this.azimuth("scrub"), { limitMs: 900_000 });
       await untilReplicated(() => this.#cluster.overview());
-      await this.#inject(random, random.pick(diskFaults));
+      await this.#inject(random, this.#choose(random, diskFaults));
     }
     const seconds = random.between(3, 15);
     for (let left = random.between(isOfDisk ? 0 : 1, isOfDisk ? 1 : 2); left > 0; left--)
-      await this.#inject(random, random.pick(temporaryFaults), "--for", `${seconds}s`);
+      await this.#inject(random, this.#choose(random, temporaryFaults), "--for", `${seconds}s`);
     await sleep((seconds + random.between(5, 20)) * 1_000);
   }
 
@@ -73,7 +89,7 @@ export class Operator {
     const repeat = (...words: string[]) => eventually(() => this.azimuth(...words), { pollMs: 2_000 });
     const { name, zone } = random.pick(await this.#nodes());
     assert.ok(zone !== null);
-    const kind = random.pick(["restart", "restart", "replace", "split"]);
+    const kind = this.#choose(random, operations);
     if (kind === "restart") await repeat("restart", random.pick([name, zone, "router-1"]), "--wait", "1min");
     if (kind === "replace") {
       await repeat("add-node", "--zone", zone);

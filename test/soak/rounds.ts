@@ -6,9 +6,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import type { HistoryEvent } from "@azimuth/history/history.ts";
 import type { Client } from "@azimuth/workloads/client.ts";
-import { createRegistersWorkload } from "@azimuth/workloads/registers.ts";
+import { createRegistersWorkload, readRegister } from "@azimuth/workloads/registers.ts";
 import { createTransactAppendWorkload } from "@azimuth/workloads/transact-append.ts";
-import { itemOf, record, type Workload, type WorkloadContext } from "@azimuth/workloads/workload.ts";
+import type { Workload, WorkloadContext } from "@azimuth/workloads/workload.ts";
 import type { HistoryKind } from "../sdks/porcupine/checkers.ts";
 import { createContext, createLoad } from "../sdks/porcupine/cluster-history.ts";
 
@@ -74,11 +74,10 @@ export class Rounds {
 
 async function readRegisters(context: WorkloadContext): Promise<void> {
   const client = context.clients[0] as Client;
-  for (const key of new Set(context.history.events.map((event) => event.key))) {
-    const open = context.history.invoke(client.name, "read", null, key);
-    const Key = { id: { S: key } };
-    const result = await client.call("GetItem", { TableName: "registers", Key, ConsistentRead: true });
-    assert.equal(result.kind, "ok", JSON.stringify(result));
-    record(context, open, result, (body) => itemOf<{ v?: { N: string } }>(body)?.v?.N ?? null);
-  }
+  for (const key of new Set(context.history.events.map((event) => event.key)))
+    assert.notEqual(
+      await readRegister(context, client, "registers", String(key)),
+      undefined,
+      `the last read of ${key}`,
+    );
 }

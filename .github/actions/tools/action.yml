@@ -14,7 +14,7 @@ runs:
     - shell: bash
       run: |
         sudo apt-get update -qq
-        sudo apt-get install -y -qq python3-boto3 redis-server prometheus shfmt
+        sudo apt-get install -y -qq python3-boto3 lsof redis-server prometheus shfmt
         command -v /usr/lib/postgresql/*/bin/postgres || sudo apt-get install -y -qq postgresql
         # Ubuntu forbids the user namespaces in which the tests keep programs off the network.
         sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0

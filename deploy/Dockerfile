@@ -38,7 +38,7 @@ COPY deploy/dynamodb-local deploy/dynamodb-local
 COPY scripts/find-sources.cjs scripts/
 COPY docker-compose.yml ./
 RUN node services/console/src/page-build/real-build.ts services/console/built-page
-RUN install -d -o node -g node /data /cache /archive /files /tls /credentials /tables
+RUN install -d -o node -g node /data /cache /archive /files /tls /credentials /tables drill-reports
 # `docker exec CONTAINER azimuth status` finds the cluster in the default data directory.
 RUN ln -s /data data && ln -s /azimuth/deploy/compose/azimuth /usr/local/bin/azimuth
 # The exercises in JavaScript find their SDK from any folder.

@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>azimuth-db</groupId>
   <artifactId>azimuth-junit</artifactId>
-  <version>0.8.0</version>
+  <version>0.9.0</version>
   <description>A JUnit extension that gives tests an Azimuth cluster</description>
 
   <properties>

@@ -11,6 +11,7 @@ import pytest
 
 from helpers import create_table
 from pytest_azimuth import Cluster
+from pytest_azimuth.address import Address, variables_for
 
 
 @pytest.fixture
@@ -75,3 +76,11 @@ def test_every_test_has_the_tables_of_the_files(alone: pytest.Pytester) -> None:
             boto3.client("dynamodb", **azimuth.settings).delete_table(TableName="Declared")
     """)
     alone.runpytest_subprocess().assert_outcomes(passed=2)
+
+
+def test_the_cluster_of_azimuth_env_is_not_another_emulator() -> None:
+    address = Address("http://127.0.0.1:1", None, "us-east-1", "any", "any")
+    own = dict.fromkeys(["AWS_ENDPOINT_URL", "AWS_ENDPOINT_URL_DYNAMODB"], "http://127.0.0.1:2")
+    assert variables_for(address, own)["AWS_ENDPOINT_URL"] == "http://127.0.0.1:2"
+    printed = {**own, "AWS_ENDPOINT_URL_DYNAMODB_STREAMS": "http://127.0.0.1:2"}
+    assert variables_for(address, printed)["AWS_ENDPOINT_URL"] == address.endpoint

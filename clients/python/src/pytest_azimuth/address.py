@@ -70,10 +70,14 @@ def variables_for(address: Address, inherited: Mapping[str, str]) -> dict[str, s
     """Returns the changes to the environment, with None for a variable to remove.
 
     Other AWS services are sent to the cluster too, so that no call reaches AWS, unless the user has given them an
-    endpoint. An endpoint of an enclosing cluster, such as that of the xdist controller, is not the user's.
+    endpoint. An endpoint of an enclosing cluster, such as that of the xdist controller or of `azimuth env`, is not
+    the user's.
     """
     enclosing = inherited.get("AWS_ENDPOINT_URL_DYNAMODB") if inherited.get(CONTROL_VARIABLE) else None
     replaced = [name for name, value in inherited.items() if name.startswith("AWS_ENDPOINT_URL") and value == enclosing]
+    # `azimuth env` sets both, and users rarely set the second.
+    if inherited.get("AWS_ENDPOINT_URL") == inherited.get("AWS_ENDPOINT_URL_DYNAMODB_STREAMS"):
+        replaced.append("AWS_ENDPOINT_URL")
     host = urlsplit(address.endpoint).hostname
     no_proxy = ",".join(filter(None, [host, inherited.get("no_proxy") or inherited.get("NO_PROXY")]))
     return {

@@ -137,6 +137,8 @@ async function runEarlierVersion(): Promise<string> {
     shellLines = await credentialLines();
     createTable();
     store("683");
+    // Only the previous release can be upgraded while it runs (docs/install.md).
+    compose("--file", file, "stop");
     return shellLines;
   } finally {
     rmSync(folder, { recursive: true });

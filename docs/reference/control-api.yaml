@@ -940,6 +940,7 @@ components:
           properties:
             calls: { type: integer, description: All attempts of an SDK count as one call. }
             failed: { type: integer, description: The calls that failed after retries. }
+            awaitingRetry: { type: integer, description: The calls whose SDK may still have been about to retry. }
             retried: { type: integer }
             outages:
               type: array

@@ -72,17 +72,18 @@ test("a share or a percentile passes only if the calls since the first fault cou
   );
 });
 
-test("a call that may still wait for its retry at the end leaves `errors` untested", () => {
+test("a call that may still wait for its retry at the end has not failed, and leaves `errors` untested", () => {
   const resultOf = (starts: readonly number[], attemptsMax: number) => {
     const { calls: others, ...evidence } = evidenceOf(1_000, 900);
     const failure = { status: 500, error: "InternalServerError", invocation: "a", attemptsMax };
     const attempts = starts.map((at, before) => request(at, "PutItem", put(0), { ...failure, attempt: before + 1 }));
     const calls = [...others, ...callsOf(attempts)];
-    return checkFailedShare(0, { ...evidence, calls, stats: computeCallStats(calls, evidence.times) }).result;
+    const stats = computeCallStats(calls, evidence.times);
+    return [checkFailedShare(0, { ...evidence, calls, stats }).result, stats.failed, stats.awaitingRetry];
   };
-  assert.equal(resultOf([2_000, 3_500, 6_500], 10), "untested");
-  assert.equal(resultOf([2_000, 3_500, 6_500], 3), "failed", "it has no attempt left");
-  assert.equal(resultOf([2_000, 2_100, 2_300], 10), "failed", "its retry is long overdue");
+  assert.deepEqual(resultOf([2_000, 3_500, 6_500], 10), ["untested", 0, 1]);
+  assert.deepEqual(resultOf([2_000, 3_500, 6_500], 3), ["failed", 1, undefined], "it has no attempt left");
+  assert.deepEqual(resultOf([2_000, 2_100, 2_300], 10), ["failed", 1, undefined], "its retry is long overdue");
 });
 
 test("a limit that no run could exceed is untested", () => {

@@ -120,25 +120,26 @@ function checkErrors(percentMax: number, evidence: Evidence): AssertionResult {
   }
   const { routers = [], undecided = 0, isTotal = false, unseen } = evidence.unrecorded ?? {};
   if (result === "passed") {
+    const failedMax = stats.failed + (stats.awaitingRetry ?? 0);
     if (evidence.unrecorded?.wasEndpointDown) {
       return untested(name, 'no call was recorded while the endpoint was down; assert "outage"');
     }
     if (isTotal) return untested(name, 'no call was recorded while all routers were down; assert "outage"');
-    if (100 * (stats.failed + undecided) > percentMax * (stats.calls + undecided)) {
+    if (100 * (failedMax + undecided) > percentMax * (stats.calls + undecided)) {
       return untested(name, `${undecided} calls failed, unless ${routers.join(" or ")} served their retries`);
     }
     const open = undecided + (unseen?.countMax ?? 0);
-    if (unseen !== undefined && 100 * (stats.failed + open) > percentMax * (stats.calls + open)) {
+    if (unseen !== undefined && 100 * (failedMax + open) > percentMax * (stats.calls + open)) {
       return untested(name, `calls to ${unseen.routers.join(" or ")} may have failed unseen, as ${unseen.reason}`);
     }
     const unconfirmed = calls.filter(endsWithWrongChecksum).length;
-    if (100 * (stats.failed + unconfirmed) > percentMax * stats.calls) {
+    if (100 * (failedMax + unconfirmed) > percentMax * stats.calls) {
       return untested(name, wrongChecksumText(unconfirmed));
     }
     const doubtful = calls
       .flatMap(({ attempts }) => attempts.slice(1))
       .filter(({ inferred }) => inferred === "ambiguous").length;
-    if (100 * (stats.failed + doubtful) > percentMax * (stats.calls + doubtful)) {
+    if (100 * (failedMax + doubtful) > percentMax * (stats.calls + doubtful)) {
       return untested(name, `${doubtful} calls without an invocation id failed, unless the next ones were retries`);
     }
   }

@@ -5,7 +5,7 @@ import { quickFailuresText } from "@azimuth/runs/measures/bound-doubts.ts";
 import { untested } from "@azimuth/runs/measures/checked-assertion.ts";
 import { percentileOf } from "@azimuth/runs/measures/percentile.ts";
 import type { AssertionResult } from "../evidence/assertion-result.ts";
-import { isFailure, wasRejectedEarly, type Call } from "../evidence/traffic/calls.ts";
+import { wasRejectedEarly, type Call } from "../evidence/traffic/calls.ts";
 import type { CallStats } from "../measure/calls/call-stats.ts";
 import type { Assertion } from "../spec/drill.ts";
 import { countExposed, percentText, resultOfShare, type FaultPeriod } from "./exposure.ts";
@@ -29,28 +29,12 @@ export function checkFailedShare(percentMax: number, evidence: CallEvidence): As
   if (percent <= percentMax && exposed.count === 0 && countExposed(calls, "call", evidence).count > 0) {
     return untested(name, "every call that could have failed was invalid, was denied, or named a missing table");
   }
-  const waiting = percent > percentMax ? countAwaitingRetry(calls, evidence.times.ended) : 0;
-  if (waiting > 0 && 100 * (stats.failed - waiting) <= percentMax * stats.calls) {
+  const { awaitingRetry: waiting = 0 } = stats;
+  if (waiting > 0 && percent <= percentMax && 100 * (stats.failed + waiting) > percentMax * stats.calls) {
     return untested(name, `the SDK may still have been about to retry ${countText(waiting, "call")}; raise "recovery"`);
   }
   const actual = percentText(percent);
   return resultOfShare(name, percent <= percentMax, actual, { exposed, total: stats.calls, percentMax });
-}
-
-/** Counts the calls that got an error with attempts left, and whose backoff, which doubles, may outlast the drill. */
-function countAwaitingRetry(calls: readonly Call[], ended: number): number {
-  const pauseMsMax = calls
-    .flatMap(({ attempts }) => attempts.slice(1).map(({ began }, before) => began - (attempts[before]?.ended ?? began)))
-    .reduce((longest, ms) => Math.max(longest, ms), 0);
-  return calls
-    .flatMap(({ attempts }) => attempts.slice(-1))
-    .filter(
-      (last) =>
-        isFailure(last) &&
-        last.status !== 0 &&
-        last.attempt < (last.attemptsMax ?? 0) &&
-        last.ended + 2 * pauseMsMax > ended,
-    ).length;
 }
 
 export function checkLatency(

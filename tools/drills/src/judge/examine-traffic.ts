@@ -243,9 +243,10 @@ function judgeAssertions(
   assertions.push(...implied.assertions, ...confirmAlarms(history), ...untestedActions);
   if (audit !== undefined) {
     const name = audit.name ?? `the invariants of the ${drill.load?.name} load hold`;
+    const { calls, failed, awaitingRetry = 0 } = evidence.stats;
     const examined = audit.checkedKeys
       ? { count: audit.checkedKeys, unit: "key" }
-      : { count: evidence.stats.calls - evidence.stats.failed, unit: "successful call" };
+      : { count: calls - failed - awaitingRetry, unit: "successful call" };
     const { isUntested, passed, message } = audit;
     assertions.push(isUntested ? untested(name, message) : resultOf(name, passed, message, examined));
   }

@@ -1,6 +1,6 @@
 // Writes the verdict of a drill as lines for a terminal, in colour if it can show them.
 import { durationText } from "@azimuth/foundation/text/durations.ts";
-import { timesText, visible } from "@azimuth/foundation/text/words.ts";
+import { countText, timesText, visible } from "@azimuth/foundation/text/words.ts";
 import { lastLines } from "@azimuth/harness/programs/program.ts";
 import { alignedRows } from "@azimuth/harness/report/columns.ts";
 import { painter } from "@azimuth/harness/report/terminal-colours.ts";
@@ -136,11 +136,12 @@ export function visibleLines(text: string): string {
 }
 
 function trafficLines(verdict: DrillVerdict): readonly string[] {
-  const { calls, failed, retried, before, during, after } = verdict.stats;
+  const { calls, failed, awaitingRetry, retried, before, during, after } = verdict.stats;
   const table = (name: string, { calls: count, medianMs, p99Ms, longestMs }: Latency): string =>
     `${name.padEnd(8)}${String(count).padStart(7)} ${[medianMs, p99Ms, longestMs].map(padded).join("")}`;
   return [
     `${calls} calls: ${failed} failed after retries, ${retried} retried.`,
+    ...(awaitingRetry ? [`The SDK may still have been about to retry ${countText(awaitingRetry, "call")}.`] : []),
     ...outageLines(verdict),
     ...recoveryText(verdict),
     `${"".padEnd(8)}${"calls".padStart(7)} ${["p50", "p99", "max"].map((name) => name.padStart(9)).join("")}`,

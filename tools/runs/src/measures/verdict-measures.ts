@@ -11,7 +11,7 @@ export const verdictMeasures = {
     needs: ["calls"],
     isHigherBetter: true,
     meaning: "the number of calls that got a response which an SDK does not retry",
-    of: ({ calls }) => calls.calls - calls.failed,
+    of: ({ calls }) => calls.calls - calls.failed - (calls.awaitingRetry ?? 0),
   }),
   failedPercent: defineMeasure({
     label: "failed calls",

@@ -4,6 +4,7 @@ export interface VerdictEvidence {
   readonly calls: Phases & {
     readonly calls: number;
     readonly failed: number;
+    readonly awaitingRetry?: number;
     /** The longest outage of each table, longest first. */
     readonly outages: readonly { readonly ms: number }[];
     /** The time before the end for which the traffic had stopped or collapsed. */

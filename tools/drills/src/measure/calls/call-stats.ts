@@ -22,6 +22,8 @@ export interface CallStats extends Outages {
   readonly calls: number;
   /** The calls that failed after retries. */
   readonly failed: number;
+  /** The calls that had neither failed nor completed at the end, because their SDK may still retry; absent if none. */
+  readonly awaitingRetry?: number;
   readonly retried: number;
   readonly before: Latency;
   readonly during: Latency;
@@ -56,9 +58,11 @@ export function computeCallStats(
   const doubtfulLoss = falls.find(({ mayBeChance }) => mayBeChance);
   const silentMs = (expectsTraffic ? (findReturn(seen, times) ?? 0) : 0) - times.faultsEnded;
   const recoveryMs = trafficLosses.length > 0 || after.length === 0 ? null : recoveryOf(seen, before, times, tolerate);
+  const awaitingRetry = countAwaitingRetry(seen, times.ended);
   return {
     calls: seen.length,
-    failed: seen.filter(({ outcome }) => outcome === "failed").length,
+    failed: seen.filter(({ outcome }) => outcome === "failed").length - awaitingRetry,
+    ...(awaitingRetry > 0 && { awaitingRetry }),
     retried: seen.filter(wasRetried).length,
     before: latencyOf(before),
     during: latencyOf(seen.filter((call) => !others.has(call))),
@@ -68,6 +72,22 @@ export function computeCallStats(
     ...(doubtfulLoss && { doubtfulLoss }),
     recoveryMs: recoveryMs === null ? null : Math.max(recoveryMs, silentMs),
   };
+}
+
+/** Counts the calls that got an error with attempts left, and whose backoff, which doubles, may outlast the drill. */
+function countAwaitingRetry(calls: readonly Call[], ended: number): number {
+  const pauseMsMax = calls
+    .flatMap(({ attempts }) => attempts.slice(1).map(({ began }, before) => began - (attempts[before]?.ended ?? began)))
+    .reduce((longest, ms) => Math.max(longest, ms), 0);
+  return calls
+    .flatMap(({ attempts }) => attempts.slice(-1))
+    .filter(
+      (last) =>
+        isFailure(last) &&
+        last.status !== 0 &&
+        last.attempt < (last.attemptsMax ?? 0) &&
+        last.ended + 2 * pauseMsMax > ended,
+    ).length;
 }
 
 function latencyOf(calls: readonly Call[]): Latency {

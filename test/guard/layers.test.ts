@@ -334,6 +334,18 @@ client.getresponse()`,
     assert.deepEqual([address, port, reported], [outside.address, native.port, []]);
   });
 
+  test("the Python hook vouches for an allowed host, whose address may have changed", python, async (context) => {
+    const far = await listen(createServer(), outside.address, 0);
+    context.after(far.close);
+    const { guard, run } = await guarded(context, {
+      environment: { AZIMUTH_ALLOW_HOSTS: outside.host },
+    });
+    const script = `import socket; print(socket.create_connection(("${outside.host}", ${far.port})).getsockname()[1])`;
+    const localPort = await run(["python3", "-c", script]);
+    const events = readFileSync(`${guard.environment["AZIMUTH_GUARD"]}/events`, "utf8");
+    assert.equal(events, `hooked ${localPort}:${far.port}\n`);
+  });
+
   test("lsof and /proc show the same connections and guards", needs("lsof", "lsof -v"), async (context) => {
     for (const { guard, port } of [await connected(context, "bash"), await connected(context, "titled")]) {
       for (const list of [listFromProc, listFromLsof]) {

@@ -69,7 +69,7 @@ function checkOutside({ folder, allowAws, allowedHosts }, socket, host) {
  */
 function notePort(folder, socket) {
   const [port, check] = [socket.localPort, checkBySocket.get(socket)];
-  recordEvent(folder, "hooked", port ?? 0);
+  recordEvent(folder, "hooked", `${port}:${socket.remotePort}`);
   if (check === undefined) return;
   checkByPort.set(port, check);
   socket.once("close", () => checkByPort.delete(port));

@@ -31,7 +31,7 @@ function readSettings(folder) {
 /**
  * @param {string} folder
  * @param {"refused" | "outside" | "closed" | "hooked"} kind
- * @param {string | number} value a refused host, a closed port, or the local port of a socket that the hook checks
+ * @param {string | number} value a refused host, a closed port, or both ports of a socket that the hook checks
  */
 function recordEvent(folder, kind, value) {
   try {

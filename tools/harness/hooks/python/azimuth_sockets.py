@@ -54,7 +54,7 @@ def patch_socket(socket: Any) -> None:
         finally:
             # The guard could not tell an allowed host by its address, which may change with each lookup.
             if is_remote and name_by_address.get(str(host), str(host)).lower().strip("[].") in settings["allowedHosts"]:
-                settings.record("hooked", self.getsockname()[1])
+                settings.record("hooked", f"{self.getsockname()[1]}:{address[1]}")
 
     socket.getaddrinfo = checked_getaddrinfo
     socket.socket.connect = checked_connect

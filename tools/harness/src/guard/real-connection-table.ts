@@ -13,7 +13,7 @@ export interface OutsideConnection extends Pick<TcpConnection, "address" | "port
   readonly guard: string | undefined;
 }
 
-/** Takes the result of its last call, and resolves with the established connections. It does not reject. */
+/** Takes the result of its last call. It resolves with the established connections, or rejects if it gets no list. */
 export type ListConnections = (earlier: readonly OutsideConnection[]) => Promise<readonly OutsideConnection[]>;
 
 /** The guard of each running program, by its process group. A process that sets its title hides its variables. */
@@ -23,9 +23,9 @@ const toolTimeoutMs = 5_000;
 const toolBytesMax = 64 << 20;
 
 export const listFromProc: ListConnections = async (earlier) => {
-  const open = connectionsIn((await readText("/proc/net/tcp")) + (await readText("/proc/net/tcp6"))).filter(
-    (each) => each.isOpen && isOutside(each.address),
-  );
+  // A kernel without IPv6 lacks the second file.
+  const table = (await readFile("/proc/net/tcp", "utf8")) + (await readText("/proc/net/tcp6"));
+  const open = connectionsIn(table).filter((each) => each.isOpen && isOutside(each.address));
   const guardByOwner = guardsOf(earlier);
   const hasNew = open.some(({ inode }) => !guardByOwner.has(inode));
   for (const pid of hasNew ? await numberedFilesIn("/proc") : []) {
@@ -84,7 +84,9 @@ async function numberedFilesIn(folder: string): Promise<readonly string[]> {
 /** Both programs exit with 1 if they have found nothing. */
 function outputOf(program: string, ...words: string[]): Promise<string> {
   const env = { PATH: "/bin:/usr/bin:/usr/sbin", LC_ALL: "C" };
-  return new Promise((resolve) => {
-    execFile(program, words, { env, timeout: toolTimeoutMs, maxBuffer: toolBytesMax }, (_, output) => resolve(output));
+  return new Promise((resolve, reject: (error: Error) => void) => {
+    execFile(program, words, { env, timeout: toolTimeoutMs, maxBuffer: toolBytesMax }, (error, output) =>
+      error === null || error.code === 1 ? resolve(output) : reject(error),
+    );
   });
 }

@@ -12,14 +12,15 @@ export interface Watch {
   readonly folder: string;
   /** The allowed hosts. Every address that they have had is added. */
   readonly allowed: Set<string>;
-  /** Returns the local ports of the sockets that a hook has allowed, or refuses when they are used. */
-  hookedPorts(): ReadonlySet<number>;
+  /** Returns `LOCAL:REMOTE`, the ports of each socket that a hook has allowed, or refuses when it is used. */
+  hookedPorts(): ReadonlySet<string>;
   onFound(connection: DirectConnection): void;
 }
 
 const checkEveryMs = 1_000;
 const watches = new Set<Watch>();
 let isChecking = false;
+let hasWarned = false;
 
 /** Returns a function that ends the watch. Windows shows no process's environment, so nothing is found there. */
 export function watchDirectConnections(watch: Watch): () => void {
@@ -35,7 +36,7 @@ async function checkWhileWatched(): Promise<void> {
   while (watches.size > 0) {
     // A watch that begins during a reading waits for the next, because this one may show an earlier connection.
     const watched = [...watches];
-    connections = await list(connections);
+    connections = await list(connections).catch(warnOnce);
     for (const watch of watched) {
       const found = await findDirect(watch, connections);
       if (found !== undefined && watches.delete(watch)) watch.onFound(found);
@@ -45,12 +46,21 @@ async function checkWhileWatched(): Promise<void> {
   isChecking = false;
 }
 
+function warnOnce(error: Error): readonly OutsideConnection[] {
+  const consequence = "so it may not notice a program that reaches an outside host without the proxy";
+  if (!hasWarned) process.emitWarning(`Azimuth could not read the TCP connections, ${consequence}: ${error.message}`);
+  hasWarned = true;
+  return [];
+}
+
 async function findDirect(watch: Watch, all: readonly OutsideConnection[]): Promise<DirectConnection | undefined> {
   const { folder, allowed } = watch;
   const find = () =>
     all.find(
-      ({ guard, address, localPort }) =>
-        guard === folder && isOutsideHost(address, address, [...allowed]) && !watch.hookedPorts().has(localPort),
+      ({ guard, address, port, localPort }) =>
+        guard === folder &&
+        isOutsideHost(address, address, [...allowed]) &&
+        !watch.hookedPorts().has(`${localPort}:${port}`),
     );
   if (find() === undefined) return undefined;
   const resolved = await Promise.all([...allowed].map((host) => lookup(host, { all: true }).catch(() => [])));

@@ -20,9 +20,9 @@ export function eventReader(folder: string): () => GuardEvents {
 /** The caller must switch the refusal off before it deletes the folder. */
 export function outsideGuard(folder: string, allowedHosts: readonly string[]): OutsideGuard {
   const [readLines, readPorts] = [lineReader(join(folder, "events")), lineReader(join(folder, "events"))];
-  const [allowed, ports] = [new Set(allowedHosts), new Set<number>()];
-  const hookedPorts = (): ReadonlySet<number> => {
-    for (const port of valuesOf(readPorts(), "hooked")) ports.add(Number(port));
+  const [allowed, ports] = [new Set(allowedHosts), new Set<string>()];
+  const hookedPorts = (): ReadonlySet<string> => {
+    for (const pair of valuesOf(readPorts(), "hooked")) ports.add(pair);
     return ports;
   };
   const { promise: direct, resolve: onFound } = Promise.withResolvers<DirectConnection>();

@@ -47,9 +47,9 @@ export function searchWrites(cwd: string, template: string, command: readonly st
   });
 }
 
-/** Returns whether a guide's first example in a language is a part of the given test file. */
+/** Returns whether the testing guide's first example in a language is a part of the given test file. */
 export function guideIsTested(language: "go" | "java", file: string): boolean {
-  const example = readFileSync(join(root, `docs/guides/${language}.md`), "utf8")
+  const example = readFileSync(join(root, "docs/guides/testing.md"), "utf8")
     .split(`\`\`\`${language}\n`)[1]
     ?.split("```")[0];
   return example !== undefined && readFileSync(file, "utf8").includes(example);

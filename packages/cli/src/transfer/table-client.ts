@@ -115,7 +115,8 @@ const fetchWithKeepAlive: FetchJson = async (url, { body, headers = {}, timeoutM
     return { kind: "reply", status: response.status, body: await response.json() };
   } catch (error) {
     const { cause, message } = error as Error & { readonly cause?: { readonly code?: string } };
-    return { kind: "unreachable", reason: cause?.code ?? message };
+    const reason = cause?.code === "UND_ERR_SOCKET" ? "the connection was closed" : cause?.code;
+    return { kind: "unreachable", reason: reason ?? message };
   }
 };
 

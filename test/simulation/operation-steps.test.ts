@@ -71,3 +71,21 @@ test("an operation that is written as a fault gets its right form", () => {
   );
   assert.throws(() => drillOf("steps: [{ node: stop, target: node-4 }]"), /say how long the target stays stopped/);
 });
+
+test("a new node is subject to the active faults of its zone and of its links", async () => {
+  const add = "{ at: 2s, node: add, target: az-2 }";
+  for (const [fault, waits] of [
+    ["fault: cut, target: az-2", true],
+    ["fault: pause, target: az-2", true],
+    ["fault: cut, target: node-2", false],
+  ] as const) {
+    const { steps, problems } = await run(`[{ ${fault}, for: 8s }, ${add}]`);
+    assert.deepEqual([steps[1]!.endedMs >= steps[0]!.endedMs, problems], [waits, []], fault);
+  }
+  const { steps } = await run(
+    `[{ fault: cut, target: az-1, from: az-2, for: 8s }, { at: 1s, fault: cut, target: az-3, from: az-2, for: 8s }, ${add}]`,
+  );
+  assert.ok(steps[2]!.endedMs >= steps[0]!.endedMs, JSON.stringify(steps));
+  const { problems } = await run(`[{ fault: delay, target: az-2, ms: 20, rampUp: 4s, for: 5s }, ${add}]`);
+  assert.match(problems.join(" "), /cannot affect node-4; add the node before or after its ramp-up/);
+});

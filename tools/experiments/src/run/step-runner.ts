@@ -2,7 +2,9 @@
 // such as a leader is resolved when its step begins. A step that follows an operation begins when that has finished.
 import { withStartTimes } from "@azimuth/drills/spec/drill.ts";
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
-import { describeFault, isNetworkFault, isRequestFault } from "@azimuth/faults/fault-names.ts";
+import { describeFault, isEligible, isNetworkFault, isRequestFault } from "@azimuth/faults/fault-names.ts";
+import { propertiesOf } from "@azimuth/faults/fault-properties.ts";
+import { rampOf } from "@azimuth/faults/ramp.ts";
 import { isChosenTarget, otherSideOf, resolveSides, type ResolvedSides } from "@azimuth/faults/targets.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import { zoneNames } from "@azimuth/model/topology.ts";
@@ -37,6 +39,8 @@ export class StepRunner {
   /** The shutdowns whose nodes are still handing over their partitions. */
   readonly #waiting = new Set<StepSpan>();
   readonly #spans: StepSpan[] = [];
+  /** The faults that have a duration and can affect a node that is added during it. */
+  readonly #lasting: LastingFault[] = [];
   readonly #begunFaults: ClusterStep[] = [];
   #clientSteps: readonly ClientStep[] = [];
   #began = 0;
@@ -165,12 +169,48 @@ export class StepRunner {
       });
       if (injected === undefined) this.problems.push(`The step "${span.description}" found no process to affect.`);
       else this.#evidence.watch({ fault, span, isOptional }, injected.names);
+      if (propertiesOf(fault).duration === "required" && isEligible(fault.kind, "storage-node")) {
+        this.#lasting.push({
+          fault,
+          span,
+          since: world.now(),
+          names: [...names],
+          peers: [...otherSideOf(view, sides)],
+        });
+      }
       balancer.noteCrashes();
       this.look();
       onInjected?.();
     };
     if (fault.kind === "stop" || fault.kind === "restart") void this.#transferLeaders(names).then(inject);
     else inject();
+  }
+
+  /** Applies the active faults to a new node that is within their target, or on the other side of a network fault. */
+  #extendFaults(name: string): void {
+    const { world } = this.#cluster;
+    const zone = world.nodes.get(name)?.member.zone;
+    const isIn = (place: string | undefined): boolean => place === undefined || place === zone;
+    for (const { fault, span, since, names, peers } of this.#lasting) {
+      const elapsedMs = world.now() - since;
+      const isTarget = isIn(fault.target);
+      const isPeer = isNetworkFault(fault.kind) && isIn("from" in fault ? fault.from : undefined);
+      if (elapsedMs >= (fault.forMs ?? Infinity) || !(isTarget || isPeer)) continue;
+      const ramp = rampOf(fault);
+      if (elapsedMs < (ramp?.rampUpMs ?? 0)) {
+        this.problems.push(
+          `The step "${span.description}" cannot affect ${name}; add the node before or after its ramp-up.`,
+        );
+        continue;
+      }
+      const rest = {
+        ...fault,
+        ...(ramp && { rampUpMs: 0 }),
+        ...(fault.forMs !== undefined && { forMs: fault.forMs - elapsedMs }),
+      };
+      this.#faults.injectInto(isTarget ? { processes: [name], peers } : { processes: names, peers: [name] }, rest);
+      (isTarget ? names : peers).push(name);
+    }
   }
 
   /** Lets the running nodes among the processes hand over their partitions, as they do at SIGTERM. */
@@ -221,7 +261,11 @@ export class StepRunner {
         wait: (ms) => new Promise<void>((resolve) => world.wake(ms, resolve)),
         findCancellation: () => (isUndone() ? "A later step undid it." : undefined),
         onProgress: () => {},
-        onProcess: (name) => void (change === "add" && names.push(name)),
+        onProcess: (name) => {
+          if (change !== "add") return;
+          names.push(name);
+          this.#extendFaults(name);
+        },
       },
       { ...step, id: `step ${this.#spans.length}`, targets },
     );
@@ -251,6 +295,15 @@ export class StepRunner {
     this.#watch.sample(this.#cluster.world.now(), view, this.#cluster.machines.snapshotBytes);
     return view;
   }
+}
+
+interface LastingFault {
+  readonly fault: FaultSpec;
+  readonly span: StepSpan;
+  readonly since: number;
+  /** The processes of the target and of the other side, including the nodes that were added later. */
+  readonly names: string[];
+  readonly peers: string[];
 }
 
 interface FaultOptions {

@@ -1,7 +1,7 @@
 // Tests that no all-clear of the capacity model rests on an assumed item size, past, update or unit of a file.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { hash, jsonLines, plan, predict } from "./capacity-files.ts";
+import { hash, jsonLines, plan, predictUnthrottled } from "./capacity-files.ts";
 
 const metric = "ConsumedWriteCapacityUnits";
 const times = ["2026-11-03T09:00:00Z", "2026-11-03T09:01:00Z"];
@@ -24,7 +24,10 @@ function described(meanBytes: number, more = {}) {
 }
 
 const ask = (table: string, load: string, keys = "id: unique", files = {}) =>
-  predict(`table: { ${table} }\nload: ${load}\nkeys: { ${keys} }\ncluster: { burst: 1s }\nduration: 2min`, files);
+  predictUnthrottled(
+    `table: { ${table} }\nload: ${load}\nkeys: { ${keys} }\ncluster: { burst: 1s }\nduration: 2min`,
+    files,
+  );
 
 test("without a size, an all-clear names a size up to which it holds", async () => {
   for (const [table, load, keys, kilobytes] of [

@@ -23,7 +23,16 @@ export async function plan(text: string, files: Record<string, string>) {
 export const hash = (n: number | string) => createHash("sha256").update(String(n)).digest("hex").slice(0, 12);
 
 export async function predict(text: string, files: Record<string, string>) {
+  return resultOf(await plan(text, files));
+}
+
+/** Takes it as known that no recorded period had throttling, for the tests of other inputs. */
+export async function predictUnthrottled(text: string, files: Record<string, string>) {
   const point = await plan(text, files);
+  return resultOf({ ...point, premises: point.premises.filter(({ field }) => !field.includes("ThrottleEvents")) });
+}
+
+function resultOf(point: CapacityPoint) {
   const result = measureModel(point, 1);
   return { ...result, point, text: result.answer!.join("\n") };
 }

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { actionTimesOf } from "@azimuth/experiments/capacity-scaling/action-times.ts";
-import { plan, predict } from "./capacity-files.ts";
+import { plan, predict, predictUnthrottled } from "./capacity-files.ts";
 
 const json = JSON.stringify;
 const keyOf = (AttributeName: string) => [{ AttributeName, KeyType: "HASH" }];
@@ -24,10 +24,13 @@ const step = "load: { put: { 0s: 5, 10min: 5, 601s: 500, 20min: 500 } }";
 const steady = (rate: number, duration = "10min") => `load: { put: ${rate} }\nduration: ${duration}`;
 
 const ask = (file: object, rest: string, table = "", files = {}) =>
-  predict(`table: { file: t.json, itemSize: 1KB, existing: true, ${table} }\nkeys: { id: unique }\n${rest}`, {
-    "t.json": json(file),
-    ...files,
-  });
+  predictUnthrottled(
+    `table: { file: t.json, itemSize: 1KB, existing: true, ${table} }\nkeys: { id: unique }\n${rest}`,
+    {
+      "t.json": json(file),
+      ...files,
+    },
+  );
 
 function scheduled(ScheduledActions: unknown, { hasPolicy = true, target = {}, table = {} } = {}) {
   const Target = {
@@ -165,7 +168,7 @@ test("auto scaling that is suspended or unreadable can still lower the units", a
 });
 
 const replay = (text: string, load = "", writes = 500) =>
-  predict(`table: { writeUnits: ${writes}, itemSize: 1KB }\nload: { put: m.txt, statistic: Sum, ${load} }`, {
+  predictUnthrottled(`table: { writeUnits: ${writes}, itemSize: 1KB }\nload: { put: m.txt, statistic: Sum, ${load} }`, {
     "m.txt": text,
   });
 
@@ -229,7 +232,7 @@ test("consumed units with different starts stay aligned, unless their times do n
   const from = (first: number) =>
     json({ Label: consumed, Datapoints: [0, 1].map((at) => ({ Timestamp: timeAt(first + at), Sum: 60 * 400 })) });
   const of = (first: number) =>
-    predict(
+    predictUnthrottled(
       "table: { writeUnits: 500, itemSize: 1KB }\ncluster: { burst: 1s }\nload: [{ put: b.json }, { put: a.json }]",
       {
         "a.json": statistics(consumed, (minute) => (minute < 10 ? 400 : 10)),
@@ -246,7 +249,7 @@ test("consumed units with different starts stay aligned, unless their times do n
 test("consumed units are idle after their last data point, even if it is the only one", async () => {
   const verdictOf = async (...busyMinutes: number[]) => {
     const Datapoints = busyMinutes.map((minute) => ({ Timestamp: timeAt(minute), Sum: 60 * 400 }));
-    const { verdict } = await predict(
+    const { verdict } = await predictUnthrottled(
       "table: { writeUnits: 500, itemSize: 1KB }\ncluster: { burst: 1s }\n" +
         "load: [{ put: b.json, per: 1min }, { put: a.json }]",
       {
@@ -299,7 +302,7 @@ test("more than the recorded reads depends on the reads of each global index", a
 
 test("a duration is a condition only if it ends before the peak", async () => {
   const of = (ramp: string) =>
-    predict(`table: { writeUnits: 50, itemSize: 1KB }\nload: { put: { ${ramp} } }\nduration: 1min`, {});
+    predictUnthrottled(`table: { writeUnits: 50, itemSize: 1KB }\nload: { put: { ${ramp} } }\nduration: 1min`, {});
   assert.match(
     (await of("0s: 5, 1h: 500")).text,
     /^No request is throttled if the load ends after .*, before its peak/,
@@ -351,7 +354,7 @@ test("an unreadable maximum concerns only an all-clear, and an unreadable warm t
     const file = { Resources: { Orders: { Type: "AWS::DynamoDB::GlobalTable", Properties } } };
     const head = "table: { file: t.json, itemSize: 1KB }\nkeys: { id: unique }";
     const of = async (rate: number) =>
-      (await predict(`${head}\n${steady(rate, "1min")}`, { "t.json": json(file) })).verdict;
+      (await predictUnthrottled(`${head}\n${steady(rate, "1min")}`, { "t.json": json(file) })).verdict;
     return [await of(100), await of(9_000)];
   };
   assert.deepEqual(await verdictsOf({ WriteOnDemandThroughputSettings: { MaxWriteRequestUnits: imported } }), [
@@ -378,7 +381,7 @@ test("an ignored value of a parameter is a condition only if it gives another ta
 
 test("units that an earlier action has raised remain only if no policy lowers them", async () => {
   const of = (file: object, rest: string) =>
-    predict(`table: { file: t.json, itemSize: 1KB, existing: false }\nkeys: { id: unique }\n${rest}`, {
+    predictUnthrottled(`table: { file: t.json, itemSize: 1KB, existing: false }\nkeys: { id: unique }\n${rest}`, {
       "t.json": json(file),
     });
   const early = `${steady(500)}\nstart: 2026-11-03T07:00`;
@@ -429,13 +432,61 @@ test("throttle events add to the consumed units at their own times", async () =>
   const events = json({ Label: "WriteThrottleEvents", Datapoints });
   const files = { "w.json": statistics(consumed, (minute) => (minute < 5 ? 400 : 100)), "e.json": events };
   for (const counts of ["", ", counts: requests"]) {
-    const { verdict, measures } = await predict(
+    const { verdict, measures } = await predictUnthrottled(
       `table: { writeUnits: 410, itemSize: 1KB }\ncluster: { burst: 1s }\nload: [{ put: w.json }, { put: e.json${counts} }]`,
       files,
     );
     assert.equal(verdict, "clear");
     assert.equal(Math.round(measures.servedPerSecond!), (5 * 400 + 15 * 100 + 2 * 100) / 20);
   }
+});
+
+const askReplay = (file: object, loads: string, files: object, table = "") =>
+  predict(`table: { file: t.json, itemSize: 1KB, scaling: [], ${table} }\nkeys: { id: unique }\nload: [${loads}]`, {
+    "t.json": json(file),
+    ...files,
+  });
+const eventsOf = (Label: string, ...busyMinutes: number[]) =>
+  json({ Label, Datapoints: busyMinutes.map((minute) => ({ Timestamp: timeAt(minute), Sum: 60 })) });
+
+test("consumed units get a plain all-clear only with the throttle events of their direction", async () => {
+  const files = {
+    "w.json": statistics(consumed, () => 5),
+    "r.json": statistics("ConsumedReadCapacityUnits", () => 5),
+    "we.json": eventsOf("WriteThrottleEvents"),
+    "ie.json": eventsOf("WriteThrottleEvents"),
+    "re.json": statistics("ReadThrottleEvents", () => 0),
+  };
+  const of = (loads: string, file = described()) => askReplay(file, loads, files);
+  assert.match(
+    (await of("{ put: w.json }")).text,
+    /^No request is throttled if the table throttled no writes in the recorded period\. Give .*WriteThrottleEvents/,
+  );
+  const writes = "{ put: w.json }, { put: we.json }";
+  for (const [loads, verdict] of [
+    [writes, "clear"],
+    ["{ put: w.json }, { put: re.json }", "conditional"],
+    [`${writes}, { get: r.json }`, "conditional"],
+    [`${writes}, { get: r.json }, { get: re.json }`, "clear"],
+    ["{ put: w.json, scale: 20 }", "throttled"],
+  ] as const)
+    assert.equal((await of(loads)).verdict, verdict, loads);
+  const index = { IndexName: "ByUser", KeySchema: keyOf("user"), Projection: { ProjectionType: "ALL" } };
+  const indexed = described({
+    AttributeDefinitions: attributes("id", "user"),
+    GlobalSecondaryIndexes: [{ ...index, ProvisionedThroughput: units(200), ItemCount: 1e6, IndexSizeBytes: 1e9 }],
+  });
+  assert.equal((await of(writes, indexed)).verdict, "conditional");
+  assert.equal((await of(`${writes}, { put: ie.json }`, indexed)).verdict, "clear");
+});
+
+test("throttle events that the run does not reproduce leave its all-clear conditional", async () => {
+  const files = { "w.json": statistics(consumed, () => 5), "e.json": eventsOf("WriteThrottleEvents", 10) };
+  const of = (table: string) => askReplay(described(), "{ put: w.json }, { put: e.json, per: 1min }", files, table);
+  const { text, measures } = await of("");
+  assert.match(text, /^No request is throttled if the cause of the throttle events in e\.json is gone/);
+  assert.equal(measures.servedPerSecond!.toFixed(2), "5.05");
+  assert.equal((await of("writeUnits: 100")).verdict, "clear");
 });
 
 test("a capacity field that no variant applies is refused by name", async () => {

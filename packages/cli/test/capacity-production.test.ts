@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ExperimentError } from "@azimuth/experiments/plan/experiment-error.ts";
 import { refuse } from "../src/experiments/experiment-files.ts";
-import { plan, predict } from "./capacity-files.ts";
+import { plan, predictUnthrottled } from "./capacity-files.ts";
 
 const json = (value: unknown) => JSON.stringify(value, null, 2);
 const keyOf = (AttributeName: string) => [{ AttributeName, KeyType: "HASH" }];
@@ -37,7 +37,7 @@ function templateOf(idOf: (suffix: string) => unknown, { table = {}, target = {}
 
 const joined = (suffix: string) => ({ "Fn::Join": ["", ["table/", { Ref: "Orders" }, suffix]] });
 const withTemplate = (template: object, load = ramp) =>
-  predict(`table: { file: t.json, itemSize: 1KB }\n${load}`, { "t.json": json(template) });
+  predictUnthrottled(`table: { file: t.json, itemSize: 1KB }\n${load}`, { "t.json": json(template) });
 const writes = { WriteProvisionedThroughputSettings: { WriteCapacityAutoScalingSettings: { ...bounds, ...tracking } } };
 const Replicas = ["us-east-1", "eu-west-1"].map((Region) => ({
   Region,
@@ -72,7 +72,10 @@ test("fixed units give a plain alarm only if the file would show auto scaling", 
   const ofUnknownTable = templateOf((suffix) => `table/Other${suffix}`);
   const { Orders } = ofUnknownTable.Resources;
   const twoTables = { "t.json": json({ Resources: { ...ofUnknownTable.Resources, Other: Orders } }) };
-  assert.equal((await predict(`table: { file: t.json, name: Orders }\n${ramp}`, twoTables)).verdict, "throttled");
+  assert.equal(
+    (await predictUnthrottled(`table: { file: t.json, name: Orders }\n${ramp}`, twoTables)).verdict,
+    "throttled",
+  );
   for (const file of [
     { Table: { TableName: "Orders", ...definition } },
     templateOf(joined, { target: { MaxCapacity: { "Fn::ImportValue": "max" } } }),
@@ -195,7 +198,7 @@ test("a metric that is not the load's sums is refused", async () => {
 
 test("a metric that may be an Average or a SampleCount gets no plain all-clear", async () => {
   const of = (text: string, load = "") =>
-    predict(`table: { writeUnits: 500 }\nload: { put: m.txt, ${load} }`, { "m.txt": text });
+    predictUnthrottled(`table: { writeUnits: 500 }\nload: { put: m.txt, ${load} }`, { "m.txt": text });
   const data = (sums: Sums) => json({ MetricDataResults: [result("m1", metric, sums)] });
   const small: Sums = [
     [0, 2],
@@ -221,7 +224,7 @@ test("sums with gaps between all of them may be those of single minutes", async 
     [20, 540_000],
   ]);
   const of = (table: string, load = "") =>
-    predict(`table: { existing: true, ${table} }\nload: { put: m.json, ${load} }`, { "m.json": job });
+    predictUnthrottled(`table: { existing: true, ${table} }\nload: { put: m.json, ${load} }`, { "m.json": job });
   assert.match((await of("writeUnits: 500")).text, /^Throttles if each sum .* one minute\. Give the load's "per"/);
   assert.equal((await of("writeUnits: 500", "per: 1min")).verdict, "throttled");
   assert.equal((await of("writeUnits: 500", "per: 20min")).verdict, "clear");
@@ -255,7 +258,7 @@ test("a healthy table replays without an alarm, but more than its traffic depend
     ),
   };
   const replay = (table: string, load = "") =>
-    predict(`table: { file: t.json, ${table} }\nload: { put: m.json, ${load} }`, files);
+    predictUnthrottled(`table: { file: t.json, ${table} }\nload: { put: m.json, ${load} }`, files);
   const {
     answer,
     point: {

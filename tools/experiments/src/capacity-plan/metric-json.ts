@@ -6,6 +6,7 @@ import {
   isIncompleteStatus,
   isMetricMath,
   rowsMax,
+  throttleMetric,
   type Series,
   type SeriesChoice,
 } from "./rate-series.ts";
@@ -79,7 +80,9 @@ function chosenPages(results: readonly Json[], { column, direction }: SeriesChoi
 }
 
 function seriesOf(label: unknown, timestamps: readonly unknown[], values: readonly unknown[]): Series {
-  if (values.length === 0) throw new FileProblem("it has no data points; check the table's name, region and times");
+  if (values.length === 0 && !throttleMetric.test(textOf(label, "Label"))) {
+    throw new FileProblem("it has no data points; check the table's name, region and times");
+  }
   if (values.length > rowsMax) throw new FileProblem(`it has more than the limit of ${rowsMax} data points`);
   const times = timeReadings(timestamps.map((time) => textOf(time, "Timestamp")))[0]?.map(({ ms }) => ms) ?? [];
   const isValid =

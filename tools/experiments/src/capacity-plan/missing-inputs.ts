@@ -3,6 +3,7 @@
 import { directionOf, indexesOf } from "@azimuth/simulation/capacity-model/source.ts";
 import type { ModelIndex } from "@azimuth/simulation/capacity-model/types.ts";
 import type { LoadSpec } from "../capacity-file/load-fields.ts";
+import type { ResourceSpec } from "../capacity-file/table-fields.ts";
 import { ExperimentError } from "../plan/experiment-error.ts";
 import { countText, secondsText } from "./input-text.ts";
 import { contentsOf } from "./model-table.ts";
@@ -42,6 +43,7 @@ export function missingInputsOf(
       field: `all pages of ${file}`,
     })),
     ...unread.filter((index) => !hasServedReads(index, recorded, plan)).map(readsPremise),
+    ...throttlePremises(rates, plan),
     ...peakPremises(loads, seconds),
     ...filePremises(plan),
   ];
@@ -85,6 +87,54 @@ function readsPremise({ name, throughput, autoScaling }: ModelIndex): Premise {
   if (throughput === undefined || autoScaling?.read) return { clause: `nothing reads the index ${name}`, field };
   const units = countText(throughput.readUnits, "unit");
   return { clause: `the reads of the index ${name} need at most ${units} a second`, field };
+}
+
+/**
+ * Consumed units leave out throttled requests, and so fit the table that served them. CloudWatch counts the throttle
+ * events of each global index separately, and the writes to a table also meet the limits of its indexes.
+ */
+function throttlePremises(rates: readonly Rate[], plan: TablePlan): readonly Premise[] {
+  const { point, design, table } = plan;
+  const files = point.loads.flatMap((spec, at) => {
+    if (!("file" in spec.rate)) return [];
+    const globalIndex = indexesOf(table, "global").find(({ name }) => name === spec.index)?.name;
+    const subject = globalIndex === undefined ? "the table" : `the index ${globalIndex}`;
+    return [{ ...rates[at]!, file: spec.rate.file, direction: directionOf(spec), subject }];
+  });
+  const indexes = indexesOf(table, "global").filter(({ name }) => contentsOf(design, name) !== undefined);
+  const consumed = files.filter(({ isConsumed, partialMetric }) => isConsumed && partialMetric === undefined);
+  const premises = consumed.flatMap(({ direction, subject }): Premise[] => {
+    const metric = `${direction === "read" ? "Read" : "Write"}ThrottleEvents`;
+    const events = files.filter(
+      (each) => each.partialMetric === metric && each.direction === direction && each.subject === subject,
+    );
+    const indexCount = direction === "write" ? indexes.length : 0;
+    if (events.length <= indexCount) {
+      const sources =
+        indexCount > 0 ? "the table and of each global index as further loads" : `${subject} as a further load`;
+      const clause = `${subject} throttled no ${direction}s in the recorded period`;
+      return [{ clause, field: `the ${metric} of ${sources}` }];
+    }
+    if (!isAsDescribed(plan)) return [];
+    return events
+      .filter(({ points }) => points.some(({ perSecond }) => perSecond > 0))
+      .map(({ file }) => ({
+        clause: `the cause of the throttle events in ${file} is gone`,
+        field: 'the busy "keys", the bursts or the capacity of that period',
+      }));
+  });
+  return [...new Map(premises.map((premise) => [premise.clause, premise])).values()];
+}
+
+/** Returns whether the run has the table of describe-table, without a remedy for its throttling. */
+function isAsDescribed({ point: { table: given, shards }, design, table }: TablePlan): boolean {
+  const isChanged = (spec: ResourceSpec | null): boolean =>
+    spec === null ||
+    (spec.key ?? spec.read ?? spec.write ?? spec.partitions) !== undefined ||
+    Object.keys({ ...spec.maximum, ...spec.warm }).length > 0;
+  const hasRemedy =
+    shards.size > 0 || table.billingMode !== design.billingMode || [given, ...given.indexes.values()].some(isChanged);
+  return contentsOf(design, "") !== undefined && !hasRemedy;
 }
 
 /** A `duration` may end the run before a higher rate. */

@@ -7,7 +7,7 @@ import type { RateFile } from "../capacity-file/load-fields.ts";
 import { ExperimentError } from "../plan/experiment-error.ts";
 import { countText, secondsText } from "./input-text.ts";
 import { readMetricJson } from "./metric-json.ts";
-import { consumedDirectionOf, levelMetric, partialMetric, type Series } from "./rate-series.ts";
+import { consumedDirectionOf, levelMetric, partialMetric, throttleMetric, type Series } from "./rate-series.ts";
 import { readRateSheet } from "./rate-sheet.ts";
 
 export interface Rate {
@@ -45,11 +45,21 @@ export async function readRateFile(text: string, spec: RateFile, direction: Dire
   try {
     const choice = { column: spec.column, direction };
     const series = /^\s*\{/.test(text) ? readMetricJson(text, choice) : await readRateSheet(text, choice);
+    if (throttleMetric.test(series.label) && series.rows.every(({ value }) => !value)) return idleRate(series, spec);
     checkSeries(series, spec, direction);
     return rateOf({ ...series, rows: series.rows.toSorted((one, other) => one.ms - other.ms) }, spec);
   } catch (error) {
     throw error instanceof FileProblem ? new ExperimentError(`${spec.file}: ${error.forFile}`) : error;
   }
+}
+
+function idleRate({ label, isIncomplete }: Series, { file }: RateFile): Rate {
+  return {
+    points: idleAt(0),
+    partialMetric: partialMetric.exec(label)?.[0],
+    incompleteFile: isIncomplete ? file : undefined,
+    inferred: `${file} has no throttle events.`,
+  };
 }
 
 function checkSeries({ rows, label, isMetric }: Series, { counts, perMs }: RateFile, direction: Direction): void {
@@ -159,16 +169,17 @@ function withSingleStep(rate: Rate): Rate {
 }
 
 /** Moves a metric such as WriteThrottleEvents to its time within a whole metric, and makes it idle at other times. */
-function alignedPartialRate(rate: Rate, all: readonly Rate[]): Rate {
+function alignedPartialRate(given: Rate, all: readonly Rate[]): Rate {
+  const rate = withSingleStep(given);
   const { partialMetric: metric, startMs, stepSeconds } = rate;
-  if (metric === undefined || startMs === undefined || stepSeconds === undefined) return rate;
+  if (metric === undefined || startMs === undefined || stepSeconds === undefined) return given;
   for (const whole of all) {
     if (whole.partialMetric !== undefined || whole.startMs === undefined) continue;
     const offset = (startMs - whole.startMs) / 1_000;
     if (offset < 0 || offset >= endOf(whole)) continue;
     return idleAfterEnd(delayed(rate, whole.startMs));
   }
-  return rate;
+  return given;
 }
 
 /** Makes a rate begin at an earlier time, from which it is idle until its own start. */

@@ -49,6 +49,9 @@ export const partialMetric = new RegExp(
     "OnlineIndex(ConsumedWriteCapacity|ThrottleEvents)",
 );
 
+/** DynamoDB's metrics of throttling, which have no data points for a period without it. */
+export const throttleMetric = /ThrottleEvents|ThrottledRequests/;
+
 /** Returns whether a StatusCode of GetMetricData says that data points are missing. */
 export function isIncompleteStatus(status: unknown): boolean {
   return status === "PartialData" || status === "InternalError" || status === "Forbidden";

@@ -439,7 +439,7 @@ test("a store gets empty volumes in place of those that only it writes", async (
       ["azimuth-own-old-var-lib-postgresql-data:/var/lib/postgresql/data"],
     ],
   );
-  assert.match(output, /db starts with an empty volume in place of rows, so/);
+  assert.match(output, /db starts with an empty volume in place of rows\./);
 });
 
 test("a store gets an empty data directory although a backup service mounts its volume", async () => {
@@ -455,6 +455,58 @@ test("a store gets an empty data directory although a backup service mounts its 
   assert.doesNotMatch(JSON.stringify([services.backup, services["backup-1"]]), /azimuth-own/);
 });
 
+test("an application gets empty data volumes, which every service that mounted the originals shares", async () => {
+  const { services, text, output } = await compose(
+    `services:
+  api: { build: ., expose: [80], volumes: ["uploads:/app/uploads:z", "~/.aws:/root/.aws"] }
+  files: { image: nginx, volumes: [{ type: volume, source: uploads, target: /srv, read_only: true }] }
+  seed: { build: ., profiles: [setup], volumes: ["uploads:/out", "dumps:/dumps"] }
+  aws: { image: localstack/localstack, volumes: ["./volume:/var/lib/localstack", "./init:/etc/localstack/init"] }`,
+    "api",
+  );
+  assert.deepEqual(
+    ["api-1", "api-3", "files", "seed", "aws-others"].map((name) => services[name]?.volumes),
+    [
+      ["azimuth-own-uploads:/app/uploads:z", "azimuth-aws:/azimuth-aws:ro"],
+      ["azimuth-own-uploads:/app/uploads:z", "azimuth-aws:/azimuth-aws:ro"],
+      ["azimuth-own-uploads:/srv:ro"],
+      ["azimuth-own-uploads:/out"],
+      ["azimuth-own-aws-var-lib-localstack:/var/lib/localstack"],
+    ],
+  );
+  assert.match(text, /^ {2}azimuth-own-uploads: /m);
+  assert.match(output, /api starts with an empty volume in place of uploads\./);
+  assert.doesNotMatch(output, /A drill can change/);
+});
+
+test("an application keeps the mounts that it may need to start, and a warning names the writable ones", async () => {
+  const { text, output } = await compose(
+    `services:
+  api:
+    build: .
+    expose: [80]
+    volumes:
+      - ./src:/app/src
+      - ./data:/data
+      - ./config:/config:ro
+      - modules:/app/node_modules
+      - maven:/root/.m2
+      - synced:/code
+      - bound:/lib/own
+      - { type: volume, source: parts, target: /part, volume: { subpath: one } }
+      - /var/run/docker.sock:/var/run/docker.sock
+volumes:
+  synced: { external: true }
+  bound: { driver_opts: { type: none, o: bind, device: ./lib } }`,
+    "api",
+  );
+  assert.doesNotMatch(text, /azimuth-own/);
+  assert.match(
+    output,
+    /A drill can change what api keeps in .\/src, .\/data, modules, maven, synced, bound and parts\./,
+  );
+});
+
 test("a store in no zone gets empty volumes too, but a job with its image does not", async () => {
   const { services, output } = await compose(
     `services:
@@ -464,7 +516,7 @@ test("a store in no zone gets empty volumes too, but a job with its image does n
   seed: { image: postgres:18, command: psql -f /dumps/all.sql, depends_on: [db], volumes: ["dumps:/dumps"] }`,
     "api",
   );
-  assert.match(output, /db starts with an empty volume in place of rows, so.*db is in no zone/s);
+  assert.match(output, /db starts with an empty volume in place of rows\..*db is in no zone/s);
   assert.deepEqual([services.db.volumes, services.seed], [["azimuth-own-rows:/var/lib/postgresql"], undefined]);
 });
 

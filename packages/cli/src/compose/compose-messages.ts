@@ -2,9 +2,9 @@
 // that faults will not reach.
 import { listText } from "@azimuth/foundation/text/words.ts";
 import type { Placement, Program } from "./place-services.ts";
+import { exposedMountsOf, replacedMountsOf } from "./plan/data-volumes.ts";
 import { memberCount } from "./plan/plan-cluster.ts";
-import { copiesTables, type OverrideRequest, type PlannedService } from "./plan/planned-service.ts";
-import { replacedVolumesOf } from "./plan/store-volumes.ts";
+import { copiesTables, inactiveServicesOf, type OverrideRequest, type PlannedService } from "./plan/planned-service.ts";
 import { isFastCgi } from "./project/known-programs.ts";
 import { healthCheckOf, isGrpc, isPort, stopOf } from "./project/service-facts.ts";
 import { containerPortsOf, replicasOf, sharedFieldsOf } from "./project/service-fields.ts";
@@ -15,16 +15,14 @@ type Warning = readonly [applies: boolean, text: string];
 const portsShownMax = 4;
 
 export function choicesOf(request: OverrideRequest, { proposalByName }: Placement): readonly string[] {
-  const { project, active, programs, emulator, consolePort } = request;
-  const inactive = [...project.services.values()].filter(
-    (each) => !active.includes(each) && each !== emulator?.service,
-  );
+  const { project, programs, emulator, consolePort } = request;
+  const inactive = inactiveServicesOf(request);
+  const kept = [...project.services.values()].filter((each) => each !== emulator?.service || emulator.servesOthers);
   return [
     ...programs.flatMap((program) => programLines(program, proposalByName.get(program.service.name)?.reason)),
-    ...active.flatMap((service) =>
-      replacedVolumesOf(request, service).map(
-        ({ source }) =>
-          `${service.name} starts with an empty volume in place of ${source}, so no drill changes your data.`,
+    ...kept.flatMap((service) =>
+      replacedMountsOf(request, service).map(
+        ({ source }) => `${service.name} starts with an empty volume in place of ${source}.`,
       ),
     ),
     emulator === undefined
@@ -91,7 +89,7 @@ function programLines({ service: { name }, kind, instances, port, place }: Progr
 }
 
 export function warningsOf(request: OverrideRequest, { hasTraffic }: { hasTraffic: boolean }): readonly string[] {
-  const { programs, emulator, tableFlags, active } = request;
+  const { project, programs, emulator, tableFlags, active } = request;
   const name = programs[0]?.service.name;
   const suspect = active.find((each) => /dynamo|localstack/i.test(each.name) && each.name !== name);
   const dropped = containerPortsOf(emulator?.service.fields ?? {}).filter((port) => port !== emulator?.port);
@@ -119,6 +117,14 @@ export function warningsOf(request: OverrideRequest, { hasTraffic }: { hasTraffi
     ],
     [dropped.length > 0, `${emulator?.name} no longer has ${portsText(dropped)}.`],
     ...programs.flatMap((program) => programWarnings(request, program)),
+    ...[...project.services.values()].map((service): Warning => {
+      const sources = [...new Set(exposedMountsOf(request, service).map(({ source }) => source))];
+      return [
+        sources.length > 0,
+        `A drill can change what ${service.name} keeps in ${listText(sources)}. ` +
+          "If you need that data, drill a copy of it.",
+      ];
+    }),
   ];
   return warnings.flatMap(([applies, text]) => (applies ? [text] : []));
 }

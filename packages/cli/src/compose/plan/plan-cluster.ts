@@ -4,6 +4,7 @@ import { defaultZones } from "@azimuth/model/topology.ts";
 import type { Emulator } from "../project/find-emulator.ts";
 import { mappingOf, networksOf, type ServiceDefinition } from "../project/service-fields.ts";
 import { consoleName, sharedNetwork } from "./cluster-services.ts";
+import { dataVolumesOf } from "./data-volumes.ts";
 import {
   addressOf,
   awaitedCondition,
@@ -113,7 +114,7 @@ function planOtherServices(request: OverrideRequest, { name, port, service }: Em
     name: `${name}-others`,
     comment: "It gets the calls of the other AWS services.",
     ...copyOf(service, {
-      merged: { ...controlled?.merged, ...ownNamesOf(service) },
+      merged: { ...controlled?.merged, ...ownNamesOf(service), ...dataVolumesOf(request, service) },
       replaced: { ...controlled?.replaced, ...singleFields, network_mode: null, networks },
     }),
   };

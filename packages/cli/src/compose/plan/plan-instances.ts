@@ -8,6 +8,7 @@ import { calls } from "../project/service-facts.ts";
 import { hostNamesOf, listOf, mappingOf, networksOf, type ServiceDefinition } from "../project/service-fields.ts";
 import { asLiteral } from "../project/variables.ts";
 import { sharedNetwork } from "./cluster-services.ts";
+import { dataVolumesOf } from "./data-volumes.ts";
 import { rootKeyOf } from "./plan-cluster.ts";
 import { instanceGuardOf } from "./plan-guard.ts";
 import {
@@ -26,7 +27,6 @@ import {
   type OverrideRequest,
   type PlannedService,
 } from "./planned-service.ts";
-import { storeVolumesOf } from "./store-volumes.ts";
 
 export function planInstances(request: OverrideRequest, program: Program): readonly PlannedService[] {
   const { service, kind, instances } = program;
@@ -34,6 +34,7 @@ export function planInstances(request: OverrideRequest, program: Program): reado
   const isClient = mayCallDynamoDb(request, program);
   const links = isClient ? linksOf(request, service) : [];
   const guard = isClient && instanceGuardOf(request, service);
+  const volumes = [...(dataVolumesOf(request, service).volumes ?? []), ...((guard ? guard.volumes : undefined) ?? [])];
   const networks = [...Object.keys(networksOf(written)), sharedNetwork];
   const labels = Object.entries(mappingOf(written["labels"]));
   const image = written["image"] ?? `\${COMPOSE_PROJECT_NAME}-${name.toLowerCase()}`;
@@ -42,7 +43,6 @@ export function planInstances(request: OverrideRequest, program: Program): reado
     const merged = {
       ...controlled.merged,
       ...(kind === "tcp" && ownNamesOf(service)),
-      ...storeVolumesOf(request, service),
       depends_on: {
         ...controlled.merged.depends_on,
         ...awaitedGateways(request, service),
@@ -52,6 +52,7 @@ export function planInstances(request: OverrideRequest, program: Program): reado
         ...(kind === "http" && position > 0 && { [name]: healthy() }),
       },
       ...(guard && { ...guard, environment: { ...guard.environment, ...environmentOf(request, service, zone) } }),
+      ...(volumes.length > 0 && { volumes: [...volumes] }),
     };
     const replaced = { ...controlled.replaced, ...(links.length > 0 && { links }) };
     const comment = `${mark}, in ${zone}.`;

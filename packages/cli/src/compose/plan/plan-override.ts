@@ -9,6 +9,7 @@ import { healthCommandOf } from "../project/service-facts.ts";
 import { conditionsOf, listOf, sharedFieldsOf, type ServiceDefinition } from "../project/service-fields.ts";
 import { asLiteral } from "../project/variables.ts";
 import { sharedNetwork } from "./cluster-services.ts";
+import { dataVolumesOf } from "./data-volumes.ts";
 import { dynamoDbHosts } from "./dynamodb-hosts.ts";
 import { clientVariablesOf, planCluster } from "./plan-cluster.ts";
 import { agentGuardOf } from "./plan-guard.ts";
@@ -22,11 +23,11 @@ import {
   copiesTables,
   endpointOf,
   healthy,
+  inactiveServicesOf,
   tablesJobName,
   type OverrideRequest,
   type PlannedService,
 } from "./planned-service.ts";
-import { storeVolumesOf } from "./store-volumes.ts";
 
 export function planOverride(request: OverrideRequest): readonly PlannedService[] {
   const { programs, command, own } = request;
@@ -59,6 +60,7 @@ export function planOverride(request: OverrideRequest): readonly PlannedService[
       ...planInstances(request, program),
     ]),
     ...planUnplaced(request),
+    ...planInactive(request),
     { name: "azimuth", comment: "The command line.", fields: { ...own("azimuth"), environment } },
     {
       name: agentName,
@@ -168,8 +170,16 @@ function planUnplaced(request: OverrideRequest): readonly PlannedService[] {
     };
     const merged: ServiceDefinition = {
       ...(Object.keys(order).length > 0 && { depends_on: order }),
-      ...storeVolumesOf(request, service),
+      ...dataVolumesOf(request, service),
     };
     return Object.keys({ ...merged, ...replaced }).length > 0 ? changeOf(service, { merged, replaced }) : [];
+  });
+}
+
+/** A setup job with its own profile must fill the volumes that the instances get. */
+function planInactive(request: OverrideRequest): readonly PlannedService[] {
+  return inactiveServicesOf(request).flatMap((service) => {
+    const merged = dataVolumesOf(request, service);
+    return merged.volumes === undefined ? [] : changeOf(service, { merged });
   });
 }

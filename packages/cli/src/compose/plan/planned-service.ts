@@ -66,6 +66,10 @@ export function endpointOf({ emulator }: OverrideRequest): { readonly name: stri
   return emulator ?? { name: "azimuth-endpoint", port: "8000" };
 }
 
+export function inactiveServicesOf({ project, active, emulator }: OverrideRequest): readonly UserService[] {
+  return [...project.services.values()].filter((each) => !active.includes(each) && each !== emulator?.service);
+}
+
 export function copiesTables({ emulator }: Pick<OverrideRequest, "emulator">): boolean {
   return emulator?.servesOthers === true && emulator.mayHaveTables;
 }

@@ -6,6 +6,8 @@ import { mappingOf, type ServiceDefinition } from "./service-fields.ts";
 export interface ComposeDocument {
   readonly include: unknown;
   readonly services: ServiceDefinition;
+  /** The volumes whose content comes from outside the project, as with `external` or a bound folder. */
+  readonly externalVolumes: readonly string[];
   readonly resetServices: readonly string[];
   /** Returns the keys that lead to each value of the service that replaces an earlier one. */
   replacedPathsOf(name: string): readonly (readonly string[])[];
@@ -35,10 +37,13 @@ function readDocument(document: Document): ComposeDocument {
       scalar.value = numberOf(scalar.source ?? "") ?? scalar.value;
     },
   });
-  const { services, include } = mappingOf(document.toJS({ maxAliasCount: aliasesMax }));
+  const { services, include, volumes } = mappingOf(document.toJS({ maxAliasCount: aliasesMax }));
   return {
     include,
     services: mappingOf(services),
+    externalVolumes: Object.entries(mappingOf(volumes))
+      .filter(([, own]) => ["external", "driver_opts"].some((field) => Boolean(mappingOf(own)[field])))
+      .map(([name]) => name),
     resetServices: tagged.flatMap(({ keys, isReset }) => (isReset && keys.length === 1 ? keys : [])),
     replacedPathsOf: (name) => tagged.filter(({ keys }) => keys[0] === name).map(({ keys }) => keys.slice(1)),
   };

@@ -23,6 +23,8 @@ export interface Project {
   readonly services: ReadonlyMap<string, UserService>;
   /** The variables of included projects, whose values stand in the services in place of their names. */
   readonly included: readonly IncludedVariable[];
+  /** The volumes whose content comes from outside the project. */
+  readonly externalVolumes: ReadonlySet<string>;
 }
 
 type IncludedVariable = Readonly<Record<"name" | "text" | "folder", string>>;
@@ -56,6 +58,8 @@ interface Scope {
   readonly depth: number;
   /** The list to which each `include` adds its variables. */
   readonly included: IncludedVariable[];
+  /** The set to which each file adds its external volumes. */
+  readonly externalVolumes: Set<string>;
 }
 
 /** The place where a service is defined, with the services that its `include` provides. */
@@ -102,7 +106,9 @@ export function readProject(workingFolder: string, { given, envFiles, environmen
   // Without --file, Compose has already read the .env of the working folder, which may name files in another.
   const variables = { ...variablesIn(folder), ...(given.length === 0 && variablesIn(workingFolder)) };
   const included: IncludedVariable[] = [];
-  const definitions = readFiles(paths, { workingFolder, projectFolder: folder, folder, variables, depth: 0, included });
+  const externalVolumes = new Set<string>();
+  const scope = { workingFolder, projectFolder: folder, folder, variables, depth: 0, included, externalVolumes };
+  const definitions = readFiles(paths, scope);
   if (definitions.size === 0) throw new CommandError(`${files[0]} has no "services".`);
   const services = new Map(
     [...definitions].map(([name, definition]) => {
@@ -115,7 +121,7 @@ export function readProject(workingFolder: string, { given, envFiles, environmen
       return [name, { name, ...definition, fields, ...own, missingFiles }];
     }),
   );
-  return { files, folder, variables, services, included };
+  return { files, folder, variables, services, included, externalVolumes };
 }
 
 function defaultFiles(folder: string, { COMPOSE_FILE: listed, COMPOSE_PATH_SEPARATOR: separator }: Variables) {
@@ -135,6 +141,7 @@ function readFiles(paths: readonly string[], scope: Scope): ReadonlyMap<string, 
     for (const document of documents) {
       const included = new Map(listOf(document.include).flatMap((entry) => readIncluded(entry, scope)));
       for (const [name, definition] of included) add(name, definition);
+      for (const name of document.externalVolumes) scope.externalVolumes.add(name);
       for (const name of document.resetServices) definitions.delete(name);
       for (const [name, fields] of Object.entries(document.services)) {
         // `extends` counts paths from the folder of its file, and does not follow that file's `include`.

@@ -297,6 +297,21 @@ test("the name of a table stays, although a .env file has it under another name 
   assert.deepEqual(concealed(result, secrets), { ...result, message: "shop-v2-carts, orders and ***" });
 });
 
+test("a result loses the secret attributes of the items that it quotes, and the history keeps its own ids", () => {
+  const resultOf = (value: string) => ({
+    items: [`Users {id: "user-17", apiKey: "${value}", nextToken: "page-2-of-9", session: "closed"}`],
+    calls: [`UpdateItem Users SET password = "${value}"`],
+    returned: `apiKey "${value}", id "user-17"`,
+    state: [
+      ["apiKey", `"${value}"`],
+      ["id", '"user-17"'],
+    ],
+  });
+  const secrets = new Secrets();
+  for (const value of ["marked-1", "marked-2…"]) assert.deepEqual(concealed(resultOf(value), secrets), resultOf("***"));
+  assert.equal(secrets.removeFrom("marked-1"), "marked-1");
+});
+
 test("a member with the name of a term loses a secret, and keeps a term that is also a password", () => {
   const secrets = secretsOf({ keys: ["marked-1", "failed"] });
   const result = [{ result: "failed" }, { result: "marked-1" }, { result: '{note: "failed"}' }];

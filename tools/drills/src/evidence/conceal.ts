@@ -18,6 +18,7 @@ import { mapStrings, stringsIn } from "@azimuth/zonal-service/traffic/json.ts";
 import { isOrdinary, mask, Secrets } from "@azimuth/zonal-service/traffic/secrets.ts";
 import { parseDocument, visit } from "yaml";
 import type { Drill } from "../spec/drill.ts";
+import { withoutStoredSecrets } from "./stored-secrets.ts";
 
 /** The members whose values are Azimuth's own terms, which programs compare. */
 const terms =
@@ -141,9 +142,13 @@ export function concealed<Result>(result: Result, secrets: Secrets): Result {
   const texts = stringsIn(result);
   for (const [name, text] of texts) if (outputs.test(name)) secrets.addSeen(secretsInOutput(text));
   keepNamesIn(texts, secrets);
-  return mapStrings(result, (text, name) =>
-    maskedText(text, secrets, isTerm(name, text) || identifiers.test(name)),
-  ) as Result;
+  let previous = "";
+  return mapStrings(result, (text, name) => {
+    const masked = maskedText(text, secrets, isTerm(name, text) || identifiers.test(name));
+    const shown = withoutStoredSecrets(masked, previous);
+    previous = text;
+    return shown;
+  }) as Result;
 }
 
 /** Other members of these names quote an item, such as the `result` of a call. */

@@ -1,15 +1,33 @@
-// Finds the secrets that only a history has: those in the items of DynamoDB calls, such as a token whose write has
-// failed, and which no response has therefore shown.
+// Finds the secrets that only the items of DynamoDB calls have, such as a token whose write has failed, and which no
+// response has therefore shown. A history has the items as JSON, and a report quotes them as text.
 import { secretsInOutput } from "@azimuth/zonal-service/traffic/find-secrets.ts";
-import { isCredentialName } from "@azimuth/zonal-service/traffic/secrets.ts";
+import { isCredentialName, mask } from "@azimuth/zonal-service/traffic/secrets.ts";
 
 const textAttribute = /"[#:]?([\w-]{3,64})":\s*\{\s*"S":\s*("(?:[^"\\]|\\.){6,4096}")/g;
+/** An attribute in a report: `name: "text"`, `name "text"`, or `name = "text"` in an expression. */
+const quotedAttribute = /(?<![\w-])([\w-]{3,64})(:? | = | <> )("(?:[^"\\]|\\.){6,4096}")/g;
 
 /** Returns the values of the attributes with the name of a secret. `json` is the text of a call or of an item. */
 export function secretsInItems(json = ""): readonly string[] {
-  return [...json.matchAll(textAttribute)]
-    .filter(([, name = ""]) => isCredentialName(name))
-    .flatMap(([, name, value]) => secretsInOutput(`"${name}":${value}`));
+  return [...json.matchAll(textAttribute)].flatMap(([, name = "", value = ""]) => secretsInAttribute(name, value));
+}
+
+/**
+ * Masks those values in a text of a report. `previous` is the text before it, because a table of attributes has the
+ * name and the value apart. A value is masked only beside its name, since it may also be the id of a request.
+ */
+export function withoutStoredSecrets(text: string, previous: string): string {
+  const masked = (name: string, value: string): string =>
+    secretsInAttribute(name, value).length > 0 ? `"${mask}"` : value;
+  const own = /^[\w-]{3,64}$/.test(previous) && /^".{6,}"$/.test(text) ? masked(previous, text) : text;
+  return own.replaceAll(
+    quotedAttribute,
+    (_, name: string, separator: string, value: string) => name + separator + masked(name, value),
+  );
+}
+
+function secretsInAttribute(name: string, quoted: string): readonly string[] {
+  return isCredentialName(name) ? secretsInOutput(`"${name}":${quoted}`) : [];
 }
 
 /** A value that was made from a request's own id is no secret, and links the request to its items. */

@@ -53,3 +53,20 @@ export function parseLocalArguments(words: readonly string[]): { options: LocalO
   ];
   return { options, flags: [...flags, ...others] };
 }
+
+/** Returns the log lines for which the users of Testcontainers wait. */
+export function startLines(
+  { inMemory, dbPath, sharedDb, delayTransientStatuses, cors }: LocalOptions,
+  port: number,
+): string {
+  const settings = {
+    Port: port,
+    InMemory: inMemory ?? false,
+    DbPath: dbPath ?? null,
+    SharedDb: sharedDb ?? false,
+    shouldDelayTransientStatuses: delayTransientStatuses ?? false,
+    CorsParams: cors ?? "localhost",
+  };
+  const lines = Object.entries(settings).map(([name, value]) => `${name}:\t${value}\n`);
+  return `Initializing DynamoDB Local with the following configuration:\n${lines.join("")}\n`;
+}

@@ -10,7 +10,7 @@ import { isLockFile } from "@azimuth/local-cluster/directory-lock.ts";
 import { readLastPlan } from "@azimuth/local-cluster/local-files.ts";
 import { resolvePaths } from "@azimuth/local-cluster/resolve-paths.ts";
 import { startSingleProcess } from "@azimuth/local-cluster/single-process/start-single-process.ts";
-import { parseLocalArguments, usage, type LocalOptions } from "./arguments.ts";
+import { parseLocalArguments, startLines, usage, type LocalOptions } from "./arguments.ts";
 
 /** The working directory of DynamoDB Local's image. */
 const home = "/home/dynamodblocal";
@@ -85,20 +85,6 @@ function isWritable(path: string): boolean {
   } catch (error) {
     return (error as NodeJS.ErrnoException).code === "ENOENT" && isWritable(dirname(path));
   }
-}
-
-/** Returns the log lines for which the users of Testcontainers wait. */
-function startLines({ inMemory, dbPath, sharedDb, delayTransientStatuses, cors }: LocalOptions, port: number): string {
-  const settings = {
-    Port: port,
-    InMemory: inMemory ?? false,
-    DbPath: dbPath ?? null,
-    SharedDb: sharedDb ?? false,
-    shouldDelayTransientStatuses: delayTransientStatuses ?? false,
-    CorsParams: cors ?? "*",
-  };
-  const lines = Object.entries(settings).map(([name, value]) => `${name}:\t${value}\n`);
-  return `Initializing DynamoDB Local with the following configuration:\n${lines.join("")}\n`;
 }
 
 function warn(message: string): void {

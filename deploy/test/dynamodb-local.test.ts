@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parseCommandLine } from "@azimuth/cli/command-line.ts";
-import { parseLocalArguments } from "../dynamodb-local/arguments.ts";
+import { parseLocalArguments, startLines } from "../dynamodb-local/arguments.ts";
 
 const parse = (line: string) => parseLocalArguments(line.split(" "));
 
@@ -36,4 +36,10 @@ test("a wrong command line is rejected with its cause", () => {
   assert.throws(() => parse("-inMemory -dbPath ."), /Give -inMemory or -dbPath, not both/);
   assert.throws(() => parse("-dbPath -sharedDb"), /-dbPath needs a value/);
   assert.throws(() => parse("-jar DynamoDBLocal.jar -shareDb"), /Unknown option -shareDb/);
+});
+
+test("the log names the origins that are served, after the label for which Testcontainers waits", () => {
+  const logOf = (...words: string[]): string => startLines(parseLocalArguments(words).options, 8000);
+  assert.match(logOf(), /^CorsParams:\tlocalhost$/m);
+  assert.match(logOf("-cors", "*"), /^CorsParams:\t\*$/m);
 });

@@ -396,7 +396,7 @@ test("a form that gets a page and writes nothing is a gap, unless the traffic sa
 test("a pass names what the scenario never tries", async () => {
   assert.match(
     limitsOf(allOf([await runScenario(correct)])).join("\n"),
-    /^The scenario `calls` never tries two faults/m,
+    /^The scenario `calls` never tries two faults.* three concurrent requests, write skew.* confusion of accounts/m,
   );
 });
 

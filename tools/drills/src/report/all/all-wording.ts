@@ -3,6 +3,7 @@ import { isResponseFault } from "@azimuth/faults/fault-names.ts";
 import { durationText } from "@azimuth/foundation/text/durations.ts";
 import { listText } from "@azimuth/foundation/text/words.ts";
 import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
+import { backendNamesOf } from "@azimuth/zonal-service/programs.ts";
 import { sumExcess } from "../../evidence/over-capacity.ts";
 import type { AllResult } from "../../judge/all/all-result.ts";
 import { checkedByCalls, coverageOf, findCoverageGap } from "../../judge/all/coverage.ts";
@@ -163,6 +164,10 @@ export function limitsOf(all: AllResult): readonly string[] {
     ...[sharedCpuText(verdicts) ?? []].flat(),
     ...[failoverText(verdicts) ?? []].flat(),
     ...new Set(verdicts.flatMap(({ users }) => users?.deploymentNotes ?? [])),
+    ...about(
+      backendNamesOf(verdicts[0]?.drill.service, "none"),
+      (names) => `The drill did not check work of ${names} that writes nothing to DynamoDB, such as sending mail.`,
+    ),
     ...inAll("unused").map(unusedText),
     ...(inAll("spared").length > 0 ? [sparedProgramsText(inAll("spared"))] : []),
     "No fault reached a route that the traffic does not request, or a program that the drill does not list in " +
@@ -177,9 +182,10 @@ function describeOmissions({ calls }: ScenarioResult): readonly string[] {
     "The scenario `calls` assumes that a user repeats a failed request. It did not check what a request " +
     "leaves otherwise, or the body of the response to a repeated write.";
   const bounds =
-    "The scenario `calls` never tries two faults in one request, races between journeys, failures of DescribeTable " +
-    "or other AWS services, TransactionInProgressException, or stale counts and deletions in a Query or a Scan. " +
-    "It misses an ignored cursor if the needed item comes first.";
+    "The scenario `calls` never tries two faults in one request, three concurrent requests, write skew, races " +
+    "between journeys, failures of DescribeTable or other AWS services, TransactionInProgressException, or stale " +
+    "counts and deletions in a Query or a Scan. It misses an ignored cursor if the needed item comes first, and a " +
+    "confusion of accounts if the users share a login.";
   return [
     ...about(
       routes.flatMap(({ route, omitted = [] }) => omitted.map((call) => `${call} of ${route}`)),

@@ -53,6 +53,8 @@ export interface ComparedMeasure {
 interface Ranked extends VariantRuns {
   readonly samples: Readonly<Record<RankedName, Sample>>;
   isBelow(name: RankedName, other: Ranked): boolean;
+  /** Returns whether it began clearly fewer calls, so that the others may have waited unseen in its client. */
+  beganFewerCalls(other: VariantRuns): boolean;
 }
 
 export function compareVariants(input: ComparisonInput): Comparison {
@@ -81,7 +83,7 @@ export function compareVariants(input: ComparisonInput): Comparison {
       .map((measure) => ({
         name: measure,
         ranges: ranked.map(({ samples }) => rangeOfSample(samples[measure])),
-        winner: best((one, other) => advantagesOf(one, other).includes(measure))?.name ?? null,
+        winner: best((one, other) => winsIn(measure, one, other))?.name ?? null,
       })),
     differences,
     notes: variants.flatMap(notesOf),
@@ -110,9 +112,23 @@ function rankedOf(variants: readonly VariantRuns[], omitsAssertions: boolean): r
       variants.map((each) => sampleOf(each, name)),
     ),
   );
+  // The faults of the variants may differ in length, so each count is scaled to the shortest.
+  const shortestMs = Math.min(...variants.flatMap(measuredRuns).flatMap(({ begun }) => begun?.ms ?? []));
+  const begunOf = (variant: VariantRuns): Sample => ({
+    runs: measuredRuns(variant).flatMap(({ seed, begun }) =>
+      begun === undefined || begun.ms === 0 ? [] : { seed, value: (begun.calls * shortestMs) / begun.ms },
+    ),
+    isLowerBound: false,
+  });
+  const isFewer = differenceTest("completedCalls", variants.map(begunOf));
   return variants.map((variant): Ranked => {
     const samples = byName((name) => sampleOf(variant, name));
-    return { ...variant, samples, isBelow: (name, other) => tests[name](samples[name], other.samples[name]) };
+    return {
+      ...variant,
+      samples,
+      isBelow: (name, other) => tests[name](samples[name], other.samples[name]),
+      beganFewerCalls: (other) => isFewer(begunOf(variant), begunOf(other)),
+    };
   });
 }
 
@@ -131,6 +147,10 @@ function advantagesOf(one: Ranked, other: Ranked): readonly RankedName[] {
   return rankedNames.filter((name) => ranking[name].role !== "context" && one.isBelow(name, other));
 }
 
+function winsIn(name: RankedName, one: Ranked, other: Ranked): boolean {
+  return advantagesOf(one, other).includes(name) && !(ranking[name].role === "result" && one.beganFewerCalls(other));
+}
+
 /**
  * What users saw decides, and between equals the results of the calls. Costs do so only between equal results, and not
  * for a variant that did less work.
@@ -142,7 +162,7 @@ function beats(one: Ranked, other: Ranked): boolean {
     if ([...gains, ...losses].some(isDecisive)) return !losses.some(isDecisive);
   }
   const isResult = (name: RankedName): boolean => ranking[name].role === "result";
-  if (losses.some(isResult)) return false;
+  if (losses.some(isResult) || one.beganFewerCalls(other)) return false;
   return gains.some(isResult) || (gains.length > 0 && losses.length === 0 && !one.isBelow("completedCalls", other));
 }
 
@@ -169,7 +189,11 @@ function describeTie(all: readonly Ranked[]): string {
 
 function describePair(one: Ranked, other: Ranked): string {
   const losses = advantagesOf(other, one);
-  const fewer = one.isBelow("completedCalls", other) ? " It completed fewer calls." : "";
+  const fewer = one.beganFewerCalls(other)
+    ? " It began fewer calls, so others may have waited unseen in its client. To measure that, drill it as a service."
+    : one.isBelow("completedCalls", other)
+      ? " It completed fewer calls."
+      : "";
   return (
     `${one.name} is better than ${other.name} in ${labelsText(advantagesOf(one, other))}` +
     `${losses.length === 0 ? "" : `, and worse in ${labelsText(losses)}`}.${fewer}`

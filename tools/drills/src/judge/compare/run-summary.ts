@@ -4,6 +4,7 @@ import { unenforcedMessage } from "@azimuth/operator/capacity-messages.ts";
 import { measuredOf, measureRecord, type Measured } from "@azimuth/runs/measures/measure-record.ts";
 import type { Timeline } from "@azimuth/runs/report/timeline.ts";
 import { groupFindings } from "../../measure/findings/group-findings.ts";
+import { hasBuiltInLoad } from "../../spec/drill.ts";
 import type { DrillVerdict } from "../drill-verdict.ts";
 import { failedChecksOf, verdictEvidenceOf } from "../measure-history.ts";
 import { rankedNames, ranking, type RankedName } from "./ranking.ts";
@@ -14,6 +15,11 @@ export interface RunSummary
   readonly values: Readonly<Partial<Record<RankedName, number>>>;
   /** The measurements that had not ended with the run, so that their true value is higher. */
   readonly lowerBounds: readonly RankedName[];
+  /**
+   * The calls of the period whose latency is ranked, and its length. A service, a built-in load and the comparisons of
+   * 0.8 lack it.
+   */
+  readonly begun?: { readonly calls: number; readonly ms: number };
   /** The parts of the drill that decide what was measured. The comparisons of 0.8 lack `cluster`. */
   readonly conditions: Readonly<Record<Exclude<Condition, "cluster">, string> & { cluster?: string }>;
   /** The title and the size of each group of findings. */
@@ -56,6 +62,7 @@ export function summarizeRun(verdict: DrillVerdict): RunSummary {
     why,
     ...(verdict.lacksOnlyFault && { lacksOnlyFault: true }),
     ...rankedValuesOf(verdict),
+    ...(users === undefined && !hasBuiltInLoad(verdict.drill) && { begun: rankedPeriodOf(verdict) }),
     conditions: conditionsOf(verdict),
     ...(verdict.measures && measuredOf(verdict)),
     failures: failedChecksOf(verdict),
@@ -83,8 +90,14 @@ export function withoutOutsideFaults(run: RunSummary): RunSummary {
   return { ...run, conditions: { ...run.conditions, faults } };
 }
 
-function sampleNotes({ faults, stats }: DrillVerdict): readonly string[] {
-  const { calls } = faults.length > 0 ? stats.during : stats.before;
+function rankedPeriodOf({ faults, stats, times }: DrillVerdict): NonNullable<RunSummary["begun"]> {
+  return faults.length > 0
+    ? { calls: stats.during.calls, ms: times.faultsEnded - times.faultsBegan }
+    : { calls: stats.before.calls, ms: times.faultsBegan - times.began };
+}
+
+function sampleNotes(verdict: DrillVerdict): readonly string[] {
+  const { calls } = rankedPeriodOf(verdict);
   return calls < latencyCallsMin ? [`The latency is that of fewer than ${latencyCallsMin} calls.`] : [];
 }
 

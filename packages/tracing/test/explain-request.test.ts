@@ -182,3 +182,13 @@ test("an attempt during a leadership transfer is described in words", () => {
   const attributes = { node: "node-1", result: "unavailable", reason: "transferring" };
   assert.equal(describeAttempt({ attributes } as never), "node-1 was transferring its leadership to another replica");
 });
+
+test("a request that began as the pause of its router ended has a note on the wait that its trace lacks", () => {
+  const notesWith = (target: string, until: number) =>
+    explain([span("PutItem", 0, 300)], {
+      faults: [{ fault: { kind: "pause", target }, process: target, since: until - 10_000, until }],
+    }).notes;
+  const note = "router-1 had just been paused for 10 s. The request may have waited that long before its trace began.";
+  assert.deepEqual([notesWith("router-1", -20), notesWith("router-1", 3)], [[note], [note]]);
+  assert.deepEqual([notesWith("router-1", -5_000), notesWith("router-2", -20)], [[], []]);
+});

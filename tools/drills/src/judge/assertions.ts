@@ -59,7 +59,7 @@ export interface Evidence {
   readonly regions?: RegionsSummary | undefined;
 }
 
-/** What the request log lacks because routers vanished. */
+/** What the request log lacks because routers vanished or were paused. */
 export interface Unrecorded {
   readonly routers: readonly string[];
   /** The calls whose last recorded attempt failed, and whose next attempt one of these routers may have served. */
@@ -69,7 +69,9 @@ export interface Unrecorded {
   readonly isTotal: boolean;
   /** Whether calls may have failed unseen, because the endpoint did not respond. */
   readonly wasEndpointDown?: boolean;
-  /** The longest time without a recorded success while one of them was gone. */
+  /** The faults that paused a router of the application. */
+  readonly pauses?: readonly LoggedFault[];
+  /** The longest time without a recorded success while a router was gone or paused. */
   readonly silenceMs: number;
   /** Whether traffic seems to have stopped, but may be going to a router that does not respond at the end. */
   readonly hasHiddenLoss: boolean;
@@ -163,7 +165,8 @@ function checkOutage(msMax: number, evidence: Evidence): AssertionResult {
   const { hasHiddenLoss = false, silenceMs = 0 } = unrecorded ?? {};
   if (hasHiddenLoss) return untested(name, hiddenLoss);
   if (silenceMs > msMax) {
-    return untested(name, `no successful call was recorded for ${durationText(silenceMs)} while a router was gone`);
+    const silence = durationText(silenceMs);
+    return untested(name, `no successful call was recorded for ${silence} while a router was gone or paused`);
   }
   const { unretriedFailures: open } = stats;
   if (evidence.faultsSelectKeys && open !== undefined && open.ms > msMax) {

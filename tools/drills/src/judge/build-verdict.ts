@@ -268,6 +268,9 @@ function describeRecording(run: History, { calls, lost, unrecorded, witnesses }:
     ...run.notes,
     ...describeOutsideLimits(run.faults, narrowed, run.times, unrecorded.silenceMs),
     ...limitsOf(run, lost),
+    ...(unrecorded.pauses.length > 0
+      ? ["The calls' latency lacks the time that they waited for a paused router."]
+      : []),
     ...(unrecorded.wasEndpointDown ? [endpointDownNote] : []),
     ...describeInvalidCalls(calls),
     ...describeWrongChecksums(calls),

@@ -5,8 +5,10 @@ import { quickFailuresText } from "@azimuth/runs/measures/bound-doubts.ts";
 import { untested } from "@azimuth/runs/measures/checked-assertion.ts";
 import { percentileOf } from "@azimuth/runs/measures/percentile.ts";
 import type { AssertionResult } from "../evidence/assertion-result.ts";
+import type { LoggedFault } from "../evidence/logged-fault.ts";
 import { wasRejectedEarly, type Call } from "../evidence/traffic/calls.ts";
 import type { CallStats } from "../measure/calls/call-stats.ts";
+import { durationMsMaxOf } from "../measure/calls/paused-routers.ts";
 import type { Assertion } from "../spec/drill.ts";
 import { countExposed, percentText, resultOfShare, type FaultPeriod } from "./exposure.ts";
 
@@ -14,6 +16,7 @@ interface CallEvidence extends FaultPeriod {
   readonly stats: CallStats;
   readonly calls: readonly Call[];
   readonly limitsFailures?: boolean;
+  readonly unrecorded?: { readonly pauses?: readonly LoggedFault[] };
 }
 
 const noCalls = "no DynamoDB call was made";
@@ -53,7 +56,20 @@ export function checkLatency(
     total: calls.length,
     percentMax: 100 - assertion.percentile,
   });
-  return confirmLatency(checked, assertion, evidence);
+  return confirmLatency(confirmWaits(checked, assertion, evidence), assertion, evidence);
+}
+
+/** Keeps a latency from passing if the time that calls waited for a paused router could exceed its limit. */
+export function confirmWaits(
+  checked: AssertionResult,
+  { percentile, msMax }: { readonly percentile: number; readonly msMax: number },
+  { calls, unrecorded: { pauses = [] } = {} }: CallEvidence,
+): AssertionResult {
+  if (checked.result !== "passed" || pauses.length === 0) return checked;
+  const durations = calls.map((call) => durationMsMaxOf(call, pauses));
+  return (percentileOf(durations, percentile) ?? 0) > msMax
+    ? untested(checked.name, `calls may have waited for a paused router, which cannot measure that; assert "outage"`)
+    : checked;
 }
 
 /** Calls that fail at once are worse than slow ones, so they meet a limit only if another assertion judges them. */

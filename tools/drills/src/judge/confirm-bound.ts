@@ -3,9 +3,11 @@
 import { measureOf } from "@azimuth/runs/measures/all-measures.ts";
 import type { Bound } from "@azimuth/runs/measures/bounds.ts";
 import type { AssertionResult } from "../evidence/assertion-result.ts";
+import { durationMsMaxOf } from "../measure/calls/paused-routers.ts";
+import { durationOf } from "../measure/raised-latency.ts";
 import { isUserAssertion, type UserAssertion } from "../spec/drill.ts";
 import { checkAssertion, type Evidence } from "./assertions.ts";
-import { confirmLatency, measuredCalls } from "./call-limits.ts";
+import { confirmLatency, confirmWaits, measuredCalls } from "./call-limits.ts";
 import { checkUserAssertion, type UserEvidence } from "./user-assertions.ts";
 
 export interface BoundEvidence {
@@ -21,11 +23,27 @@ type Counterpart = Parameters<typeof checkAssertion>[0] | UserAssertion;
 export function confirmBound(bound: Bound, checked: AssertionResult, evidence: BoundEvidence): AssertionResult {
   const counterpart = counterpartOfMax(bound) ?? (evidence.hasOwnRequests ? undefined : counterpartOfMin(bound));
   if (checked.result !== "passed") return checked;
-  if (counterpart === undefined) return confirmCallLatency(bound, checked, evidence.ofCalls);
+  if (counterpart === undefined) {
+    return confirmCallLatency(bound, confirmRecordedLatency(bound, checked, evidence), evidence.ofCalls);
+  }
   const other = isUserAssertion(counterpart)
     ? evidence.ofUsers && checkUserAssertion(counterpart, evidence.ofUsers)
     : checkAssertion(counterpart, evidence.ofCalls);
   return other === undefined || other.result === "passed" ? checked : { ...other, name: checked.name };
+}
+
+/** The measures cover different calls, so a latency from the routers' logs must allow for each that may have waited. */
+function confirmRecordedLatency(
+  { measure, max }: Bound,
+  checked: AssertionResult,
+  { ofCalls, hasOwnRequests }: BoundEvidence,
+): AssertionResult {
+  const { needs, percentile, isLatency } = measureOf(measure);
+  const isRecorded = needs.includes("calls") ? percentile !== undefined : isLatency === true && !hasOwnRequests;
+  if (max === undefined || !isRecorded) return checked;
+  const { pauses = [] } = ofCalls.unrecorded ?? {};
+  const calls = ofCalls.calls.filter((call) => durationMsMaxOf(call, pauses) > durationOf(call));
+  return confirmWaits(checked, { percentile: 100, msMax: max }, { ...ofCalls, calls });
 }
 
 function confirmCallLatency({ measure, max }: Bound, checked: AssertionResult, evidence: Evidence): AssertionResult {

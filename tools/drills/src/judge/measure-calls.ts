@@ -9,6 +9,7 @@ import { callsOf, isOfApplication, type Call } from "../evidence/traffic/calls.t
 import type { Silence } from "../evidence/traffic/segments.ts";
 import { recordsOfUnanswered } from "../evidence/traffic/unanswered-calls.ts";
 import { computeCallStats } from "../measure/calls/call-stats.ts";
+import { findRouterPauses } from "../measure/calls/paused-routers.ts";
 import { findUnseenFailures } from "../measure/calls/unseen-failures.ts";
 import {
   findEndpointOutages,
@@ -35,7 +36,16 @@ export function measureCalls(run: History, tolerate: Tolerate) {
   const unanswered = applicationCalls(run, recordsOfUnanswered(run.unanswered ?? [], records), tolerate);
   const calls = regional?.distinguish(decided) ?? [...decided, ...unanswered].sort((one, two) => one.began - two.began);
   const endpointOutages = findEndpointOutages(run.faults, decided);
-  const unserved = [...traffic.unserved, ...endpointOutages];
+  const { usedRouters = layout.routers } = traffic;
+  const pauses = findRouterPauses(run.faults, usedRouters);
+  const injectedPauses = pauses.filter(({ outside }) => outside === undefined);
+  // With several regions, `regionOutages` has these periods.
+  const allPaused = regional ? [] : findRegionOutages(injectedPauses, { ...layout, routers: usedRouters });
+  const unserved = [
+    ...traffic.unserved,
+    ...endpointOutages,
+    ...allPaused.map(({ began, ended }) => ({ began, ended })),
+  ];
   const assertsRecovery = drill.assertions.some(({ kind }) => kind === "recovery");
   const measured = computeCallStats(
     calls,
@@ -48,7 +58,9 @@ export function measureCalls(run: History, tolerate: Tolerate) {
   const isLoadBuiltIn = drill.load !== undefined && drill.load.script === undefined;
   const countsItself = (client: string): boolean => isLoadBuiltIn && client.includes("azimuth-drill ");
   const unrecorded = {
-    ...lostWithRouters(run, lost, calls),
+    ...lostWithRouters(run, lost),
+    pauses,
+    silenceMs: longestSilenceIn([...lost, ...pauses], calls, times),
     hasHiddenLoss: traffic.silent.length > 0 && measured.trafficLosses.length > 0,
     unseen: findUnseenFailures(calls, run.faults, {
       routers,
@@ -111,10 +123,9 @@ function expectsTraffic({ application, drill, times, faults, isOpenEnded }: Hist
 }
 
 /** `lost` are the gaps of the routers that have vanished. */
-function lostWithRouters({ log, times }: History, lost: readonly Silence[], calls: readonly Call[]) {
+function lostWithRouters({ log }: History, lost: readonly Silence[]) {
   return {
     routers: [...new Set(lost.flatMap(({ router }) => router ?? []))],
     isTotal: lost.length > 0 && (log.unserved.length > 0 || log.isAllSilent),
-    silenceMs: longestSilenceIn(lost, calls, times),
   };
 }

@@ -121,6 +121,6 @@ function doubtOf(calls: readonly Call[], period: Timed, isKill: boolean): Doubt 
 }
 
 /** A retry after a recorded error, such as throttling, does not show what the client does if its router vanishes. */
-function hasUnrecordedAttempt({ attempts }: Call): boolean {
+export function hasUnrecordedAttempt({ attempts }: Call): boolean {
   return attempts.length < (attempts.at(-1)?.attempt ?? 1);
 }

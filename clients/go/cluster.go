@@ -77,7 +77,7 @@ func New(t testing.TB, options ...Option) *Cluster {
 }
 
 // Isolate returns the same cluster for a subtest, which sees the parent's data. When the subtest ends, its writes are
-// undone and all faults end. The subtest must not be parallel.
+// undone and its own faults end. The subtest must not be parallel.
 func (c *Cluster) Isolate(t testing.TB) *Cluster {
 	t.Helper()
 	return c.isolate(t, func() {})
@@ -101,8 +101,9 @@ func (c *Cluster) isolate(t testing.TB, onUndone func()) *Cluster {
 		Name string `json:"name"`
 	}
 	own.Post("/api/snapshots", nil, &snapshot)
+	inherited := own.faultsByID()
 	t.Cleanup(func() {
-		own.Post("/api/reset", Parameters{"tables": "keep"}, nil)
+		own.endFaultsExcept(inherited)
 		own.Post("/api/snapshots/restore", snapshot, nil)
 		own.Post("/api/snapshots/delete", snapshot, nil)
 		onUndone()

@@ -37,25 +37,31 @@ func (c *Cluster) Post(path string, body, reply any) {
 }
 
 func (c *Cluster) post(path string, body, reply any) error {
-	if c.ControlURL == "" {
-		return errors.New("fault search controls this cluster, so the test cannot use faults, verdicts or resets")
-	}
 	if body == nil {
 		body = Parameters{}
+	}
+	return c.call(http.MethodPost, path, body, reply)
+}
+
+func (c *Cluster) call(method, path string, body, reply any) error {
+	if c.ControlURL == "" {
+		return errors.New("fault search controls this cluster, so the test cannot use faults, verdicts or resets")
 	}
 	header := http.Header{"Content-Type": {"application/json"}}
 	if login := os.Getenv("AZIMUTH_LOGIN"); login != "" {
 		header.Set("Authorization", "Basic "+base64.StdEncoding.EncodeToString([]byte(login)))
 	}
-	return postJSON(strings.TrimRight(c.ControlURL, "/")+path, header, body, reply)
+	return sendJSON(method, strings.TrimRight(c.ControlURL, "/")+path, header, body, reply)
 }
 
-func postJSON(url string, header http.Header, body, reply any) error {
-	content, err := json.Marshal(body)
-	if err != nil {
-		return err
+func sendJSON(method, url string, header http.Header, body, reply any) (err error) {
+	var content []byte
+	if body != nil {
+		if content, err = json.Marshal(body); err != nil {
+			return err
+		}
 	}
-	request, err := http.NewRequest(http.MethodPost, url, bytes.NewReader(content))
+	request, err := http.NewRequest(method, url, bytes.NewReader(content))
 	if err != nil {
 		return err
 	}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"maps"
 	"net/http"
+	"reflect"
 	"time"
 )
 
@@ -109,6 +110,38 @@ func (f *Fault) Heal() {
 	if !errors.As(err, &rejected) || rejected.status != http.StatusNotFound {
 		must(f.cluster.t, err)
 	}
+}
+
+// endFaultsExcept ends a test's own faults. One that has the ID of an inherited fault is replaced by that fault.
+func (c *Cluster) endFaultsExcept(inherited map[string]Parameters) {
+	c.t.Helper()
+	if len(inherited) == 0 {
+		c.Post("/api/reset", Parameters{"tables": "keep"}, nil)
+		return
+	}
+	for id, active := range c.faultsByID() {
+		if earlier, exists := inherited[id]; !exists {
+			(&Fault{ID: id, cluster: c}).Heal()
+		} else if !reflect.DeepEqual(earlier, active) {
+			c.inject(earlier)
+		}
+	}
+}
+
+func (c *Cluster) faultsByID() map[string]Parameters {
+	c.t.Helper()
+	var reply struct {
+		Faults []struct {
+			ID    string
+			Fault Parameters
+		}
+	}
+	must(c.t, c.call(http.MethodGet, "/api/faults", nil, &reply))
+	faults := map[string]Parameters{}
+	for _, active := range reply.Faults {
+		faults[active.ID] = active.Fault
+	}
+	return faults
 }
 
 func (c *Cluster) responses(effect string, requests Requests, delay time.Duration) *Fault {

@@ -66,5 +66,5 @@ func (c *Cluster) callDynamoDB(operation string, input Parameters, output any) e
 		"X-Amz-Target": {"DynamoDB_20120810." + operation},
 		exemptHeader:   {"1"},
 	}
-	return postJSON(c.Endpoint, header, input, output)
+	return sendJSON(http.MethodPost, c.Endpoint, header, input, output)
 }

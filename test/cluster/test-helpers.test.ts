@@ -55,6 +55,25 @@ test("a subtest's writes and faults are undone, and a snapshot can be restored a
   assert.equal(await visits(), "1");
 });
 
+test("a parent's faults outlast its subtests, even one that replaces them", async (context) => {
+  await azimuth.failRequests("UpdateItem");
+  await azimuth.delay("az-1", 1);
+  const faults = async () => new Map((await azimuth.faults()).map(({ id, fault }) => [id, fault]));
+  const ofParent = await faults();
+  for (const name of ["the first", "the second"]) {
+    await context.test(name, async () => {
+      assert.deepEqual(await faults(), ofParent);
+      await assert.rejects(db.updateItem(add), { name: "InternalServerError" });
+      assert.equal(await visits(), "1");
+      await db.deleteItem(item);
+      await azimuth.throttle("UpdateItem");
+      await azimuth.delay("az-1", 2);
+      await azimuth.kill("az-3");
+    });
+  }
+  assert.deepEqual(await faults(), ofParent);
+});
+
 test("a test's own cleanup runs after its faults have ended, and before its writes are undone", async (context) => {
   let seen;
   await context.test("the subtest", async (subtest) => {

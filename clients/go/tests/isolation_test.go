@@ -52,6 +52,21 @@ func TestASubtestStartsFromItsParentsData(t *testing.T) {
 	equal(t, visits(t, db), "0")
 }
 
+func TestAParentsFaultsOutlastItsSubtests(t *testing.T) {
+	cluster, db := start(t)
+	cluster.FailRequests(azimuthtest.Requests{Operation: "UpdateItem"})
+	for range 2 {
+		t.Run("subtest", func(t *testing.T) {
+			own := cluster.Isolate(t)
+			contains(t, addVisit(db, withoutRetries), "InternalServerError")
+			equal(t, countVisit(db), nil)
+			equal(t, visits(t, db), "1")
+			own.Throttle(azimuthtest.Requests{Operation: "UpdateItem"})
+			own.FailRequests(azimuthtest.Requests{Operation: "GetItem"})
+		})
+	}
+}
+
 func TestParallelTestsDoNotShareData(t *testing.T) {
 	for range 2 {
 		t.Run("test", func(t *testing.T) {

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from typing import Any
 
 import pytest
@@ -51,6 +52,20 @@ def test_a_fixed_token_is_new_in_each_test(accounts: Any, _run: int) -> None:
 def test_a_deleted_table_of_a_fixture_returns(accounts: Any, _run: int) -> None:
     assert ids(accounts) == ["seed"]
     accounts.delete()
+
+
+@pytest.fixture(scope="class")
+def delayed(azimuth_cluster: Cluster) -> Iterator[str | None]:
+    yield azimuth_cluster.delay("az-1", ms=1).id
+    assert azimuth_cluster.faults() == []
+
+
+class TestFaultOfAFixture:
+    @twice
+    def test_it_outlasts_the_tests(self, delayed: str, azimuth: Cluster, _run: int) -> None:
+        assert [fault.id for fault in azimuth.faults()] == [delayed]
+        azimuth.delay("az-1", ms=2)
+        azimuth.fail_requests()
 
 
 @pytest.fixture(scope="class", params=["first", "second"])

@@ -13,6 +13,7 @@ from contextlib import contextmanager, suppress
 from .address import Address
 from .cluster import Cluster
 from .errors import AzimuthError
+from .fixture_faults import FixtureFaults
 from .items import Change, Contents, Place, changes_between, read_contents, undo
 from .request_log import RequestLog
 from .snapshots import Snapshot, Snapshots
@@ -20,7 +21,10 @@ from .tables import drop_tables, list_tables
 
 
 class Isolation:
-    def __init__(self, address: Address, cluster: Cluster, log: RequestLog, snapshots: Snapshots) -> None:
+    def __init__(
+        self, address: Address, cluster: Cluster, log: RequestLog, snapshots: Snapshots, faults: FixtureFaults
+    ) -> None:
+        self._faults = faults
         self._address = address
         self._cluster = cluster
         self._log = log
@@ -43,7 +47,7 @@ class Isolation:
             try:
                 with self._log.recording():
                     yield
-                self._cluster.reset("keep")
+                self._faults.end_others(lambda: self._cluster.reset("keep"))
                 self._snapshots.restore(self._before_test)
             finally:
                 self._before_test = None
@@ -53,7 +57,7 @@ class Isolation:
         if self._before_test is not None:
             # An error here would skip the fixtures' teardown. The reset after it reports the same error.
             with suppress(AzimuthError):
-                self._cluster.heal()
+                self._faults.end_others(self._cluster.heal)
 
     @contextmanager
     def fixture_setup(self, add_finalizer: Callable[[Callable[[], None]], None]) -> Iterator[None]:
@@ -66,7 +70,8 @@ class Isolation:
 
         add_finalizer(drop_created)
         before = self._tables_if_reachable()
-        yield
+        with self._faults.setup(add_finalizer):
+            yield
         after = self._tables_if_reachable()
         if before is None or after is None:
             return

@@ -25,6 +25,7 @@ from .boto import BotoGuard
 from .cluster import Cluster
 from .control import Control
 from .errors import AzimuthError
+from .fixture_faults import FixtureFaults
 from .hooks import load_hooks
 from .isolation import Isolation
 from .launcher import find_command, serve, split_words
@@ -66,7 +67,7 @@ class ClusterSession:
         control = Control(address.control_url, os.environ.get("AZIMUTH_LOGIN"))
         log, snapshots = RequestLog(control), Snapshots(control)
         self.cluster = Cluster(address, control, log, snapshots, show)
-        self.isolation = Isolation(address, self.cluster, log, snapshots)
+        self.isolation = Isolation(address, self.cluster, log, snapshots, FixtureFaults(control))
 
     def set_needed(self, is_needed: bool) -> None:
         """Says whether the code that runs next uses the cluster."""

@@ -1,17 +1,21 @@
 // Keeps tests independent. Each test ends with a restore of the snapshot from its start, so the data that `beforeAll`
 // hooks have written is there for every test. An observation (a recording of traffic in the control API) for each test
-// provides its request log.
+// provides its request log. Likewise, the faults of a parent test or a `beforeAll` hook outlast the test.
 //
 // A restore would remove the items of every other running test. The writes of concurrent tests are therefore never
 // undone, and such tests are refused whatever acts on the whole cluster.
+import { isDeepStrictEqual } from "node:util";
+import type { FaultsReply } from "@azimuth/operator/send-fault.ts";
 import type { CallControl } from "../library/control-client.ts";
-import { dataMethods } from "../library/control-methods.ts";
+import { activeFault, dataMethods } from "../library/control-methods.ts";
 import type { DataMethods, Snapshot } from "../library/control-types.ts";
 import type { StartingTest } from "./test-runner.ts";
 import type { LoggedRequest, TestCluster } from "./testing-types.ts";
 
 interface RunningTest {
   snapshot?: Snapshot;
+  /** The faults that were active when the test began. */
+  inherited?: FaultsReply["faults"];
   /** The observation's ID, or the reason why the cluster records no requests. */
   observation?: string | Error;
   /** Whether a test other than its parents and subtests has run at the same time. */
@@ -74,7 +78,8 @@ export class TestIsolation {
 
   /** Ends the test's faults, so that they do not affect the suite's own cleanup. */
   async heal(id: object): Promise<void> {
-    if (this.#runningById.get(id)?.hasUsedControl === true) await this.#data.reset("keep");
+    const test = this.#runningById.get(id);
+    if (test?.hasUsedControl === true) await this.#endFaults(test);
   }
 
   /** Calls the control API for the current test. */
@@ -95,6 +100,7 @@ export class TestIsolation {
   };
 
   async #prepare(test: RunningTest, isConcurrent: boolean): Promise<void> {
+    test.inherited = await this.#faults();
     try {
       if (!isConcurrent) test.snapshot = await this.#data.snapshot();
     } catch (error) {
@@ -107,13 +113,30 @@ export class TestIsolation {
     );
   }
 
-  async #clean({ snapshot, observation: id, hasOverlapped }: RunningTest): Promise<void> {
+  async #clean(test: RunningTest): Promise<void> {
+    const { snapshot, observation: id, hasOverlapped } = test;
     // The cluster may have closed the observation of a very long test already.
     if (typeof id === "string") await this.#call("/api/observations/delete", { id }).catch(() => undefined);
     try {
-      if (!hasOverlapped) await (snapshot === undefined ? this.#data.reset("keep") : this.#data.restore(snapshot));
+      if (hasOverlapped) return;
+      await this.#endFaults(test);
+      if (snapshot !== undefined) await this.#call("/api/snapshots/restore", { name: snapshot.name });
     } finally {
       if (snapshot !== undefined) await this.#data.deleteSnapshot(snapshot);
     }
+  }
+
+  /** Ends the test's own faults. One that has replaced an inherited fault has its ID, and is replaced in turn. */
+  async #endFaults({ inherited = [] }: RunningTest): Promise<void> {
+    if (inherited.length === 0) return this.#data.reset("keep");
+    for (const active of await this.#faults()) {
+      const earlier = inherited.find(({ id }) => id === active.id);
+      if (earlier === undefined) await activeFault(this.#call, [active]).heal();
+      else if (!isDeepStrictEqual(earlier.fault, active.fault)) await this.#call("/api/faults", earlier.fault);
+    }
+  }
+
+  async #faults(): Promise<FaultsReply["faults"]> {
+    return (await this.#call<FaultsReply>("/api/faults")).faults;
   }
 }

@@ -131,17 +131,29 @@ public final class Cluster {
 
   /** Calls any POST route of the control API (docs/reference/control-api.yaml), such as "/api/request-log". */
   public JsonObject post(String path, Map<String, ?> body) {
+    return JsonHttp.post(urlOf(path), headers(), body);
+  }
+
+  JsonObject get(String path) {
+    return JsonHttp.get(urlOf(path), headers());
+  }
+
+  private URI urlOf(String path) {
     if (controlUrl == null) {
       throw new AzimuthException(
         "Fault search controls this cluster, so the test cannot use faults, verdicts or resets."
       );
     }
+    return URI.create(controlUrl.replaceFirst("/$", "") + path);
+  }
+
+  private static Map<String, String> headers() {
     Map<String, String> headers = new HashMap<>(Map.of("content-type", "application/json"));
     byte[] login = System.getenv().getOrDefault("AZIMUTH_LOGIN", "").getBytes(StandardCharsets.UTF_8);
     if (login.length > 0) {
       headers.put("authorization", "Basic " + Base64.getEncoder().encodeToString(login));
     }
-    return JsonHttp.post(URI.create(controlUrl.replaceFirst("/$", "") + path), headers, body);
+    return headers;
   }
 
   private Fault responses(String effect, Requests requests) {

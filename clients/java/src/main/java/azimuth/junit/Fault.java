@@ -26,11 +26,14 @@ public final class Fault implements AutoCloseable {
 
   /** Ends the fault, unless it has ended already. */
   public void heal() {
-    if (active == null) {
-      return;
+    if (active != null) {
+      heal(cluster, active.get("id").getAsString());
     }
+  }
+
+  static void heal(Cluster cluster, String id) {
     try {
-      cluster.post("/api/heal", Map.of("id", active.get("id")));
+      cluster.post("/api/heal", Map.of("id", id));
     } catch (AzimuthException error) {
       if (error.status() != NOT_FOUND) {
         throw error;

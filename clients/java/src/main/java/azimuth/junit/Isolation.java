@@ -1,9 +1,11 @@
 package azimuth.junit;
 
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -27,11 +29,37 @@ final class Isolation {
           .forEach(name -> dropTable(cluster, name));
     }
     Map<String, ?> snapshot = Map.of("name", cluster.post("/api/snapshots", Map.of()).get("name"));
+    Map<String, JsonObject> inherited = faultsById(cluster);
     return () -> {
-      cluster.post("/api/reset", Map.of("tables", "keep"));
+      endFaultsExcept(cluster, inherited);
       cluster.post("/api/snapshots/restore", snapshot);
       cluster.post("/api/snapshots/delete", snapshot);
     };
+  }
+
+  /** Ends a test's own faults. One that has the ID of an inherited fault is replaced by that fault. */
+  private static void endFaultsExcept(Cluster cluster, Map<String, JsonObject> inherited) {
+    if (inherited.isEmpty()) {
+      cluster.post("/api/reset", Map.of("tables", "keep"));
+      return;
+    }
+    faultsById(cluster).forEach((id, active) -> {
+      JsonObject earlier = inherited.get(id);
+      if (earlier == null) {
+        Fault.heal(cluster, id);
+      } else if (!earlier.equals(active)) {
+        cluster.post("/api/faults", earlier.asMap());
+      }
+    });
+  }
+
+  private static Map<String, JsonObject> faultsById(Cluster cluster) {
+    Map<String, JsonObject> faults = new LinkedHashMap<>();
+    for (JsonElement each : cluster.get("/api/faults").getAsJsonArray("faults")) {
+      JsonObject active = each.getAsJsonObject();
+      faults.put(active.get("id").getAsString(), active.getAsJsonObject("fault"));
+    }
+    return faults;
   }
 
   static boolean hasTables(Cluster cluster) {

@@ -29,9 +29,15 @@ final class JsonHttp {
 
   /** Returns the response, or throws an {@link AzimuthException} with the cluster's message. */
   static JsonObject post(URI url, Map<String, String> headers, Map<String, ?> body) {
-    HttpRequest.Builder request = HttpRequest.newBuilder(url)
-      .timeout(TIMEOUT)
-      .POST(HttpRequest.BodyPublishers.ofString(GSON.toJson(body)));
+    return send(url, headers, HttpRequest.newBuilder(url).POST(HttpRequest.BodyPublishers.ofString(GSON.toJson(body))));
+  }
+
+  static JsonObject get(URI url, Map<String, String> headers) {
+    return send(url, headers, HttpRequest.newBuilder(url));
+  }
+
+  private static JsonObject send(URI url, Map<String, String> headers, HttpRequest.Builder request) {
+    request.timeout(TIMEOUT);
     headers.forEach(request::header);
     HttpResponse<String> response;
     try {

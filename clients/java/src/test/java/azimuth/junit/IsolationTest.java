@@ -1,6 +1,7 @@
 package azimuth.junit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -9,6 +10,7 @@ import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
+import software.amazon.awssdk.services.dynamodb.model.InternalServerErrorException;
 
 @AzimuthTest(tables = Visits.TEMPLATE)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -39,6 +41,24 @@ class IsolationTest {
   void resetEmptiesTheTables(Cluster cluster) {
     cluster.reset();
     assertEquals(0, Visits.read(db));
+  }
+
+  @Nested
+  @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+  class WithFault {
+
+    @BeforeAll
+    void failScans(Cluster cluster) {
+      cluster.failRequests(Requests.of("Scan"));
+    }
+
+    @RepeatedTest(2)
+    void faultOfTheClassOutlastsItsTests(Cluster cluster) {
+      assertThrows(InternalServerErrorException.class, () -> db.scan(scan -> scan.tableName("Pages")));
+      assertEquals(1, Visits.read(db));
+      cluster.throttle(Requests.of("Scan"));
+      cluster.failRequests(Requests.of("GetItem"));
+    }
   }
 
   @Nested

@@ -66,7 +66,7 @@ class LauncherTest {
   void parallelClassesDoNotShareData() {
     EngineExecutionResults results = execute(IsolationTest.class, SearchSubjectTest.class);
     assertEquals(List.of(), failuresOf(results));
-    assertEquals(9, results.testEvents().succeeded().count());
+    assertEquals(11, results.testEvents().succeeded().count());
     assertNull(System.getProperty("aws.endpointUrlDynamoDb"));
     assertThrows(AzimuthException.class, Cluster::current);
   }

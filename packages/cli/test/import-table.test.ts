@@ -237,10 +237,10 @@ test("an empty file is rejected in every format, and creates no table", async ()
   }
 });
 
-test("quoted cells keep their spaces, and are still numbers in a column of numbers", async () => {
+test("cells keep their spaces, and are still numbers in a column of numbers", async () => {
   assert.deepEqual(await imported("sheet.csv", 'id,n\n"a "," 1"\n a ,2\n', "--key", "id"), [
     { id: { S: "a " }, n: { N: "1" } },
-    { id: { S: "a" }, n: { N: "2" } },
+    { id: { S: " a " }, n: { N: "2" } },
   ]);
 });
 

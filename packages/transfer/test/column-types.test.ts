@@ -42,16 +42,43 @@ async function read(
   return found;
 }
 
+function noteOnZero(name: string, text: string, row: number, number: string): string {
+  return `"${name}" has numbers, so ${text} in row ${row} becomes ${number}; --types '${name}:S' keeps the text`;
+}
+
 test("prices with a decimal comma or separated thousands are no versions", async () => {
   assert.deepEqual(await read({ Price: ["2,5", "3,25", "1.234,50"] }), {
     Price: ["N 2.5", "N 3.25", "N 1234.5"],
-    notes: ['"Price" has decimal commas'],
+    notes: ['"Price" has decimal commas', noteOnZero("Price", "1.234,50", 4, "1234.5")],
   });
   assert.deepEqual(await read({ Price: ["2,5", "10,50"] }), {
     Price: ["N 2.5", "N 10.5"],
-    notes: ['"Price" has decimal commas'],
+    notes: ['"Price" has decimal commas', noteOnZero("Price", "10,50", 3, "10.5")],
   });
-  assert.deepEqual(await read({ Price: ["2.5", "1,234.50"] }), { Price: ["N 2.5", "N 1234.5"], notes: [] });
+  assert.deepEqual((await read({ Price: ["2.5", "1,234.50"] }))["Price"], ["N 2.5", "N 1234.5"]);
+});
+
+test("cells that differ only in final zeros are rejected until their column has a type", async () => {
+  const A = ["250.00", "250.10", "250.1"];
+  await assert.rejects(read({ A }), {
+    message: /^Row 4, column "A": 250\.1 can be the same number as 250\.10 in row 3 or text; pass --types/,
+  });
+  await assert.rejects(read({ A: ["250", "250.0"] }), /250\.0 can be the same number as 250 in row 2/);
+  await assert.rejects(read({ A: ["2,50", "2,5"] }), /2,5 can be the same number as 2,50 in row 2/);
+  assert.deepEqual(await read({ A }, { types: new Map([["A", "N"]]) }), {
+    A: ["N 250", "N 250.1", "N 250.1"],
+    notes: [],
+  });
+});
+
+test("the import says that a number loses a final zero, or has two spellings", async () => {
+  const notesOn = async (...A: string[]) => (await read({ A }, {}, ","))["notes"];
+  assert.deepEqual(await notesOn("1.10", "2.31", "3.14", "4.12"), [noteOnZero("A", "1.10", 2, "1.1")]);
+  assert.deepEqual(await notesOn("1200", "1,200"), [noteOnZero("A", "1,200", 3, "1200")]);
+  assert.deepEqual(await notesOn("0.0", "-0.0"), [noteOnZero("A", "-0.0", 3, "0")]);
+  const many = Array.from({ length: 10_001 }, (_, number) => `${number}`);
+  assert.deepEqual(await notesOn(...many, "10000.0"), [noteOnZero("A", "10000.0", 10_003, "10000")]);
+  assert.deepEqual(await notesOn("12.75", "980.0", "3.5", "980.0"), []);
 });
 
 test("the import says which number makes a column text because it may be a version", async () => {
@@ -93,8 +120,7 @@ test("decimals are numbers as programs and people write them", async () => {
     ["0.30000000000000004 52.520006599999995 -0.0", "0.30000000000000004 52.520006599999995 0"],
   ] as const) {
     const A = numbers.split(" ").map((number) => `N ${number}`);
-    for (const separator of [",", ";"])
-      assert.deepEqual(await read({ A: cells.split(" ") }, {}, separator), { A, notes: [] });
+    for (const separator of [",", ";"]) assert.deepEqual((await read({ A: cells.split(" ") }, {}, separator))["A"], A);
   }
   assert.deepEqual((await read({ A: ["12345678901234567890"] }))["A"], ["S 12345678901234567890"]);
   await assert.rejects(read({ A: ["3E-12", "4E-10"] }), /3E-12 can be the number/);

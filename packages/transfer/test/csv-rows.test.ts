@@ -2,16 +2,16 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSeededRandom } from "@azimuth/foundation/random.ts";
-import { csvRows, parsedRows, type CsvRow } from "../src/csv/csv-rows.ts";
+import { csvRows, parsedRows, type CsvRow, type UnquotedCell } from "../src/csv/csv-rows.ts";
 import { columnsReadMax } from "../src/limits.ts";
 
-async function resultOf(read: typeof csvRows, chunks: readonly string[], separator: string) {
+async function resultOf(read: typeof csvRows, chunks: readonly string[], separator: string, keep?: UnquotedCell) {
   const rows: CsvRow[] = [];
   async function* text(): AsyncGenerator<string> {
     yield* chunks;
   }
   try {
-    for await (const batch of read(text(), separator)) rows.push(...batch);
+    for await (const batch of read(text(), separator, keep)) rows.push(...batch);
     return rows;
   } catch (error) {
     return (error as Error).message;
@@ -26,8 +26,9 @@ test("random text has the same rows or the same error, wherever its chunks end",
   for (let round = 0; round < 2000; round++) {
     const chunks = Array.from({ length: random.integer(6) }, () => chunk().join(""));
     const separator = random.pick([",", ";", "\t", " "]);
-    const expected = await resultOf(parsedRows, chunks, separator);
-    assert.deepEqual(await resultOf(csvRows, chunks, separator), expected, JSON.stringify({ chunks, separator }));
+    const keep = round % 2 === 0 ? undefined : () => undefined;
+    const expected = await resultOf(parsedRows, chunks, separator, keep);
+    assert.deepEqual(await resultOf(csvRows, chunks, separator, keep), expected, JSON.stringify({ chunks, separator }));
   }
 });
 

@@ -4,6 +4,7 @@ import { parseNumber } from "@azimuth/model/number.ts";
 import { documentKind } from "./console-cells.ts";
 import { isGuarded, isMarkedCell } from "./text-escaping.ts";
 import { isShortened, readCellNumber, type CellNumber, type DecimalMark } from "./cell-numbers.ts";
+import { NumberSpellings, type ChangedCell } from "./number-spellings.ts";
 import { VersionGuess } from "./version-guess.ts";
 
 export type GuessedType =
@@ -12,7 +13,7 @@ export type GuessedType =
   | { readonly kind: "boolean" }
   /** Lists and maps as the AWS console writes them. */
   | { readonly kind: "document" }
-  | { readonly kind: "number"; readonly mark: DecimalMark }
+  | { readonly kind: "number"; readonly mark: DecimalMark; readonly changed?: ChangedCell | undefined }
   /** An ambiguous cell. `choices` are its interpretations. */
   | { readonly kind: "unclear"; readonly cell: Cell; readonly choices: readonly string[] };
 
@@ -95,7 +96,13 @@ export class ColumnGuess {
     const mark = marks.length === 1 || this.#ambiguous === undefined ? only : fileMark;
     if (mark === undefined) return this.#unclearMark(this.#ambiguous as Cell);
     const version = mark === "." ? this.#versions.result() : undefined;
-    if (version === undefined) return { kind: "number", mark };
+    if (version === undefined) {
+      const { merged, changed } = this.#interpretations[mark].spellings;
+      if (merged === undefined) return { kind: "number", mark, changed };
+      const { first, second } = merged;
+      const same = `the same number as ${first.text} in row ${first.row}`;
+      return { kind: "unclear", cell: second, choices: [same, "text"] };
+    }
     const { cell, isLikely } = version;
     if (isLikely) return { kind: "text", because: cell };
     return { kind: "unclear", cell, choices: [`the number ${parseNumber(cell.text)}`, "text"] };
@@ -148,10 +155,12 @@ class Interpretation {
   firstNonNumber: Cell | undefined;
   isGrouped = false;
   hasDecimals = false;
+  readonly spellings = new NumberSpellings();
 
   see(number: CellNumber | undefined, cell: Cell): void {
     if (number === undefined) return void (this.firstNonNumber ??= cell);
     this.hasDecimals ||= number.decimals > 0;
     this.isGrouped ||= number.isGrouped;
+    this.spellings.see(number, cell);
   }
 }

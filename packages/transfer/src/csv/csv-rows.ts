@@ -8,9 +8,12 @@ import { columnsReadMax, figure, rowLengthMax } from "../limits.ts";
 export interface CsvRow {
   /** The row number, starting at 1. */
   readonly row: number;
-  /** The cells. Quoted cells are kept as written; the others are trimmed. */
+  /** The cells. Quoted cells are kept as written; the others are trimmed unless the reader keeps spaces. */
   readonly cells: readonly string[];
 }
+
+/** Receives each unquoted cell. A reader that is given this function keeps the spaces around such cells. */
+export type UnquotedCell = (text: string, row: number, index: number) => void;
 
 const batchRowsMax = 256;
 
@@ -23,17 +26,22 @@ interface ParserState {
 const stateOf = (parser: Parser): ParserState => (parser as unknown as { readonly state: ParserState }).state;
 
 /** `onCell` receives the number of cells that the current row has so far. */
-export function csvOptions(separator: string, onCell?: (cells: number) => void, rowsBefore = 0): Options {
+export function csvOptions(
+  separator: string,
+  onCell?: (cells: number) => void,
+  rowsBefore = 0,
+  keep?: UnquotedCell,
+): Options {
   return {
     delimiter: separator,
     record_delimiter: ["\r\n", "\n", "\r"],
     relax_quotes: true,
     relax_column_count: true,
     max_record_size: rowLengthMax,
-    ltrim: separator !== " ",
+    ltrim: keep === undefined && separator !== " ",
     cast(cell, { quoting, index, records }) {
       onCell?.(index + 1);
-      if (index < columnsReadMax) return quoting ? cell : cell.trim();
+      if (index < columnsReadMax) return quoting ? cell : unquoted(cell, rowsBefore + records + 1, index, keep);
       throw new FileProblem(
         `Row ${rowsBefore + records + 1} has more than the limit of ${figure(columnsReadMax)} columns`,
       );
@@ -41,11 +49,21 @@ export function csvOptions(separator: string, onCell?: (cells: number) => void, 
   };
 }
 
+function unquoted(text: string, row: number, index: number, keep: UnquotedCell | undefined): string {
+  if (keep === undefined) return text.trim();
+  keep(text, row, index);
+  return text;
+}
+
 /**
  * Yields the rows in batches, because a promise for each row costs more than splitting it. It splits the lines before
  * the first quote or very long line itself, which takes a fifth of csv-parse's time.
  */
-export async function* csvRows(chunks: AsyncIterable<string>, separator: string): AsyncGenerator<readonly CsvRow[]> {
+export async function* csvRows(
+  chunks: AsyncIterable<string>,
+  separator: string,
+  keep?: UnquotedCell,
+): AsyncGenerator<readonly CsvRow[]> {
   const iterator = chunks[Symbol.asyncIterator]();
   let [row, text] = [0, ""];
   try {
@@ -57,14 +75,15 @@ export async function* csvRows(chunks: AsyncIterable<string>, separator: string)
       const rows: CsvRow[] = [];
       for (let line; (line = plainLine.exec(text)?.[1]) !== undefined && line.length < columnsReadMax;) {
         end = plainLine.lastIndex;
-        rows.push({ row: ++row, cells: line.split(separator).map((cell) => cell.trim()) });
+        const number = ++row;
+        rows.push({ row, cells: line.split(separator).map((cell, index) => unquoted(cell, number, index, keep)) });
         if (rows.length === batchRowsMax) yield rows.splice(0);
       }
       yield rows;
       text = text.slice(end);
       if (text.length >= columnsReadMax || text.includes('"')) break;
     }
-    yield* parsedRows(withRest(text, iterator), separator, row);
+    yield* parsedRows(withRest(text, iterator), separator, keep, row);
   } finally {
     await iterator.return?.();
   }
@@ -79,12 +98,13 @@ async function* withRest(first: string, rest: AsyncIterator<string>): AsyncGener
 export async function* parsedRows(
   chunks: AsyncIterable<string>,
   separator: string,
+  keep?: UnquotedCell,
   rowsBefore = 0,
 ): AsyncGenerator<readonly CsvRow[]> {
   // csv-parse builds an Error with a stack trace for every row of an unexpected length, even when it accepts the row.
   // That makes a file of blank lines many times slower to read, so every length is declared as the expected one.
   const parser: Parser = parse(
-    csvOptions(separator, (cells) => (stateOf(parser).expectedRecordLength = cells), rowsBefore),
+    csvOptions(separator, (cells) => (stateOf(parser).expectedRecordLength = cells), rowsBefore, keep),
   );
   const text = Readable.from(chunks, { highWaterMark: 2 });
   text.once("error", (error) => parser.destroy(error));

@@ -17,6 +17,7 @@ import { readCellNumber, type DecimalMark } from "./cell-numbers.ts";
 import { ColumnGuess, type GuessedType } from "./column-guess.ts";
 import { consoleDocument, consoleSet } from "./console-cells.ts";
 import { csvRows, type CsvRow } from "./csv-rows.ts";
+import { Padding, SpaceGuess } from "./space-guess.ts";
 import { isMarkedCell, textOfCell } from "./text-escaping.ts";
 import { findHeader, type Column, type Header } from "./header.ts";
 import { notesOnLastRow, notesOnText } from "./cell-warnings.ts";
@@ -46,6 +47,8 @@ export interface CsvPlan {
   readonly columns: readonly (PlannedColumn | undefined)[];
   readonly isLiteral: boolean;
   readonly apostrophes: Apostrophes;
+  /** Whether the spaces around unquoted cells are no part of their text. */
+  readonly isPadded: boolean;
   /** The estimated number of rows with items. */
   readonly rows: number;
   /** Messages about decisions that may surprise the user. */
@@ -61,6 +64,16 @@ interface PlannedColumn extends Column {
 }
 
 export async function surveyCsv(open: () => AsyncIterable<string>, options: CsvOptions): Promise<CsvPlan> {
+  try {
+    return await survey(open, options, false);
+  } catch (error) {
+    if (!(error instanceof Padding)) throw error;
+    const plan = await survey(open, options, true);
+    return { ...plan, notes: [error.message, ...plan.notes] };
+  }
+}
+
+async function survey(open: () => AsyncIterable<string>, options: CsvOptions, isPadded: boolean): Promise<CsvPlan> {
   const { key, indexKeys = [], separator, headers, isLiteral = false, apostrophes } = options;
   const keys = [key.partition.name, ...(key.sort ? [key.sort.name] : [])];
   const opening = await openingOf(open());
@@ -73,7 +86,9 @@ export async function surveyCsv(open: () => AsyncIterable<string>, options: CsvO
   const guesses = header.columns.map(() => new ColumnGuess());
   // The work for a row depends on its own cells, not on the width of the header.
   const guessByIndex = neededGuesses(header, guesses, options);
-  const keyColumns = header.columns.filter(({ name }) => keys.includes(name));
+  const keyColumns = header.columns
+    .filter(({ name }) => keys.includes(name))
+    .map((column) => ({ index: column.index, type: givenTypeOf(column, options) }));
   const keyIndex = header.columns.find(({ name }) => name === key.partition.name)?.index ?? 0;
   let rows = 0;
   let lastKey = { row: 0, text: "" };
@@ -85,24 +100,34 @@ export async function surveyCsv(open: () => AsyncIterable<string>, options: CsvO
     if (row === header.row) return;
     rows++;
     // Units below the header and totals below the rows are not items, and must not make a column text.
-    if (keyColumns.some(({ index }) => (cells[index] ?? "") === "")) return;
-    lastKey = { row, text: cells[keyIndex] ?? "" };
+    if (keyColumns.some(({ index, type }) => textOf(cells[index] ?? "", type) === "")) return;
+    lastKey = { row, text: (cells[keyIndex] ?? "").trim() };
     cells.forEach((cell, index) => guessByIndex.get(index)?.see(cell.trim(), row));
   };
-  for await (const batch of csvRows(escapes.watch(open()), header.separator)) batch.forEach(see);
+  const spaces = new SpaceGuess(header.row);
+  const batches = csvRows(escapes.watch(open()), header.separator, isPadded ? undefined : spaces.see);
+  for await (const batch of batches) batch.forEach(see);
+  if (!isLiteral) spaces.checkIndentation();
   const { columns, notes } = planColumns(header, guesses, options);
   const byIndex: PlannedColumn[] = [];
   for (const column of columns) byIndex[column.index] = column;
   const isDecided = isLiteral || options.isUnclearText || apostrophes !== undefined;
-  const undecided = isDecided ? [] : columns.filter(({ type, isOfConsole }) => type === "S" && !isOfConsole);
+  const texts = columns.filter(({ type }) => type === "S");
+  const undecided = isDecided ? [] : texts.filter(({ isOfConsole }) => !isOfConsole);
   return {
     header,
     rows,
     isLiteral,
+    isPadded,
     apostrophes: apostrophes ?? "remove",
     columns: byIndex,
-    notes: [...notes, ...escapes.notesOn(undecided), ...notesOnLastRow(lastKey)],
+    notes: [...notes, ...spaces.notesOn(texts), ...escapes.notesOn(undecided), ...notesOnLastRow(lastKey)],
   };
+}
+
+/** Removes a cell's outer spaces, unless its column is text. */
+function textOf(cell: string, type: AttributeType | undefined): string {
+  return type === "S" ? cell : cell.trim();
 }
 
 /** A sheet that was copied out of Markdown has a code fence above its header and another below its rows. */
@@ -174,6 +199,11 @@ function planColumns(
     }
     if (found.kind === "number") {
       if (found.mark === ",") notes.push(`${shown(name)} has decimal commas`);
+      if (found.changed !== undefined) {
+        const { text, row, value } = found.changed;
+        const remedy = `--types '${name}:S' keeps the text`;
+        notes.push(`${shown(name)} has numbers, so ${text} in row ${row} becomes ${value}; ${remedy}`);
+      }
       return { ...column, type: "N", mark: found.mark };
     }
     if (found.kind === "text" && found.because !== undefined) {
@@ -206,7 +236,7 @@ function unclear(name: string, { cell, choices }: Extract<GuessedType, { kind: "
 }
 
 export async function* csvItems(chunks: AsyncIterable<string>, plan: CsvPlan): AsyncGenerator<ReadRow> {
-  for await (const batch of csvRows(chunks, plan.header.separator)) {
+  for await (const batch of csvRows(chunks, plan.header.separator, plan.isPadded ? undefined : () => undefined)) {
     for (const row of batch)
       if (row.row > plan.header.row && !isBlank(row.cells, plan.header)) yield readRow(row, plan);
   }
@@ -224,9 +254,8 @@ function readRow(row: CsvRow, plan: CsvPlan): ReadRow {
 function itemOf({ cells }: CsvRow, { columns, isLiteral, apostrophes }: CsvPlan): Item {
   const item = new Map<string, AttributeValue>();
   for (let index = 0; index < cells.length; index++) {
-    const written = cells[index]!;
     const column = columns[index];
-    const cell = column?.type === "S" ? written : written.trim();
+    const cell = textOf(cells[index]!, column?.type);
     if (cell === "") continue;
     if (column === undefined) throw new FileProblem(`column ${index + 1} has ${shown(cell)} and no name in the header`);
     try {

@@ -1,6 +1,6 @@
 // Escapes text in CSV cells. A spreadsheet executes text that begins like a formula, and an empty string looks like a
 // missing value, so both get a leading apostrophe, which is removed when an export is read. A text's own leading
-// apostrophe is preserved. Surrounding spaces are trimmed on reading, so a text that has them is written as DynamoDB
+// apostrophe is preserved. Surrounding spaces may be read as padding, so a text that has them is written as DynamoDB
 // JSON.
 import { typedMember, typedText } from "../json/plain-json.ts";
 

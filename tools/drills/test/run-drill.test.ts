@@ -686,6 +686,21 @@ test("a step that cannot work on the cluster is refused before the steady state"
   }
 });
 
+test("a node is not added during a fault that would spare it", async () => {
+  const addedDuring = async (fault: object) => {
+    const added: string[] = [];
+    const nodes = { add: async (zone: string) => (added.push(zone), "node-2") };
+    const { others, run } = cluster({ more: { ...mockOperations().more, nodes } });
+    others.push({ id: "a", fault: { forMs: 60_000, ...fault }, processes: ["node-1"], since: 0, until: null });
+    const { why } = await run(drillOf(operation("add", "az-1", { withinMs: 1_000 })));
+    assert.equal(/would not affect the new node/.test(why ?? ""), added.length === 0, why);
+    return added;
+  };
+  assert.deepEqual(await addedDuring({ kind: "slow-disk", target: "az-1", ms: 50 }), []);
+  assert.deepEqual(await addedDuring({ kind: "partition", target: "az-2" }), []);
+  assert.deepEqual(await addedDuring({ kind: "slow-disk", target: "az-2", ms: 50 }), ["az-1"]);
+});
+
 test("an observation passes with an operation that someone else has finished, and with no other", async () => {
   const observe = async (state: Parameters<typeof seenOperation>[0], sinceMs = 1_500) => {
     const { clock, run } = cluster({ more: { timeline: timelineOf(() => clock, seenOperation(state, sinceMs)) } });

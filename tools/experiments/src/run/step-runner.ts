@@ -2,8 +2,7 @@
 // such as a leader is resolved when its step begins. A step that follows an operation begins when that has finished.
 import { withStartTimes } from "@azimuth/drills/spec/drill.ts";
 import type { FaultSpec } from "@azimuth/faults/fault.ts";
-import { describeFault, isEligible, isNetworkFault, isRequestFault } from "@azimuth/faults/fault-names.ts";
-import { propertiesOf } from "@azimuth/faults/fault-properties.ts";
+import { describeFault, isNetworkFault, isRequestFault } from "@azimuth/faults/fault-names.ts";
 import { rampOf } from "@azimuth/faults/ramp.ts";
 import { isChosenTarget, otherSideOf, resolveSides, type ResolvedSides } from "@azimuth/faults/targets.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
@@ -11,7 +10,7 @@ import { zoneNames } from "@azimuth/model/topology.ts";
 import { describeProgress, type OperationKind } from "@azimuth/operator/operations/operation.ts";
 import type { ClusterView } from "@azimuth/runs/cluster/cluster-view.ts";
 import type { ClusterWatch } from "@azimuth/runs/cluster/cluster-watch.ts";
-import { describeNodeStep, targetsOf, type NodeStep } from "@azimuth/runs/cluster/node-steps.ts";
+import { describeNodeStep, sideOfNewNode, targetsOf, type NodeStep } from "@azimuth/runs/cluster/node-steps.ts";
 import { performOperation } from "@azimuth/runs/cluster/perform-operation.ts";
 import { keyEffectsOf, type KeyEffects } from "@azimuth/runs/measures/delayed-keys.ts";
 import type { StepSpan } from "@azimuth/runs/record/run-record.ts";
@@ -39,8 +38,7 @@ export class StepRunner {
   /** The shutdowns whose nodes are still handing over their partitions. */
   readonly #waiting = new Set<StepSpan>();
   readonly #spans: StepSpan[] = [];
-  /** The faults that have a duration and can affect a node that is added during it. */
-  readonly #lasting: LastingFault[] = [];
+  readonly #injected: InjectedFault[] = [];
   readonly #begunFaults: ClusterStep[] = [];
   #clientSteps: readonly ClientStep[] = [];
   #began = 0;
@@ -169,15 +167,7 @@ export class StepRunner {
       });
       if (injected === undefined) this.problems.push(`The step "${span.description}" found no process to affect.`);
       else this.#evidence.watch({ fault, span, isOptional }, injected.names);
-      if (propertiesOf(fault).duration === "required" && isEligible(fault.kind, "storage-node")) {
-        this.#lasting.push({
-          fault,
-          span,
-          since: world.now(),
-          names: [...names],
-          peers: [...otherSideOf(view, sides)],
-        });
-      }
+      this.#injected.push({ fault, span, since: world.now(), names: [...names], peers: [...otherSideOf(view, sides)] });
       balancer.noteCrashes();
       this.look();
       onInjected?.();
@@ -190,12 +180,11 @@ export class StepRunner {
   #extendFaults(name: string): void {
     const { world } = this.#cluster;
     const zone = world.nodes.get(name)?.member.zone;
-    const isIn = (place: string | undefined): boolean => place === undefined || place === zone;
-    for (const { fault, span, since, names, peers } of this.#lasting) {
+    for (const { fault, span, since, names, peers } of this.#injected) {
       const elapsedMs = world.now() - since;
-      const isTarget = isIn(fault.target);
-      const isPeer = isNetworkFault(fault.kind) && isIn("from" in fault ? fault.from : undefined);
-      if (elapsedMs >= (fault.forMs ?? Infinity) || !(isTarget || isPeer)) continue;
+      const side = sideOfNewNode(fault, zone);
+      if (elapsedMs >= (fault.forMs ?? Infinity) || side === undefined) continue;
+      const isTarget = side === "target";
       const ramp = rampOf(fault);
       if (elapsedMs < (ramp?.rampUpMs ?? 0)) {
         this.problems.push(
@@ -297,7 +286,7 @@ export class StepRunner {
   }
 }
 
-interface LastingFault {
+interface InjectedFault {
   readonly fault: FaultSpec;
   readonly span: StepSpan;
   readonly since: number;

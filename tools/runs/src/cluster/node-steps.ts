@@ -1,4 +1,7 @@
 // The `node` steps of a file: the operations, and the loss of a node. Each engine has its own means for them.
+import type { FaultSpec } from "@azimuth/faults/fault.ts";
+import { isEligible, isNetworkFault } from "@azimuth/faults/fault-names.ts";
+import { propertiesOf } from "@azimuth/faults/fault-properties.ts";
 import { isChosenTarget, resolveSides, type ResolvedSides, type TargetView } from "@azimuth/faults/targets.ts";
 import type { Random } from "@azimuth/foundation/random.ts";
 import { listText } from "@azimuth/foundation/text/words.ts";
@@ -42,6 +45,14 @@ export function targetsOf(step: NodeChange, zones: readonly string[], view: Targ
 
 export function affectsRouters({ change }: NodeChange): boolean {
   return change === "stop" || change === "restart" || change === "rolling-restart";
+}
+
+/** Returns the side of an active fault to which a new node of this zone belongs, if any. */
+export function sideOfNewNode(fault: FaultSpec, zone: string | undefined): "target" | "peer" | undefined {
+  if (propertiesOf(fault).duration !== "required" || !isEligible(fault.kind, "storage-node")) return undefined;
+  const isIn = (place: string | undefined): boolean => place === undefined || place === zone;
+  if (isIn(fault.target)) return "target";
+  return isNetworkFault(fault.kind) && isIn("from" in fault ? fault.from : undefined) ? "peer" : undefined;
 }
 
 /** Returns the zone of each new node: the step's target, or else the zone that has the fewest nodes by then. */

@@ -1,6 +1,6 @@
 // Runs the `node` steps of a drill on a real cluster, logs them beside its faults, and undoes its drains at the end. An
 // operation that does not finish ends the steps, because the later ones may depend on it. The drill is still judged.
-import { nameOf } from "@azimuth/faults/fault-names.ts";
+import { describeFault, nameOf } from "@azimuth/faults/fault-names.ts";
 import { isChosenTarget } from "@azimuth/faults/targets.ts";
 import { listText } from "@azimuth/foundation/text/words.ts";
 import { sleep, type Ending } from "@azimuth/harness/sleep.ts";
@@ -11,7 +11,13 @@ import {
   type OperationKind,
   type OperationProgress,
 } from "@azimuth/operator/operations/operation.ts";
-import { affectsRouters, describeNodeStep, targetsOf, type NodeChange } from "@azimuth/runs/cluster/node-steps.ts";
+import {
+  affectsRouters,
+  describeNodeStep,
+  sideOfNewNode,
+  targetsOf,
+  type NodeChange,
+} from "@azimuth/runs/cluster/node-steps.ts";
 import type { OperationAccess } from "@azimuth/runs/cluster/operation-access.ts";
 import { performOperation, type OperatedCluster } from "@azimuth/runs/cluster/perform-operation.ts";
 import { nodeChangesIn, type Drill } from "../../spec/drill.ts";
@@ -75,6 +81,14 @@ export class OperationSteps {
     const { names, problems } = targetsOf(step, zones, view, context.random);
     if (problems.length > 0) return context.abort(`The step "node: ${step.change}" failed. ${problems.join(" ")}`);
     if (step.change === "lose") return this.#lose(context, step, names);
+    const active = step.change === "add" ? await this.#deps.listFaults() : [];
+    const sparing = active.find(({ fault }) => names.some((zone) => sideOfNewNode(fault, zone) !== undefined));
+    if (sparing !== undefined) {
+      return context.abort(
+        `The step "node: add" was refused, because the active fault "${describeFault(sparing.fault)}" would not ` +
+          "affect the new node. Add the node before or after the fault.",
+      );
+    }
     for (const name of step.change === "undo" ? names : []) this.#undosByNode.set(name, this.#undosOf([name]) + 1);
     for (const { name, isDraining } of step.change === "drain" ? view.nodes : []) {
       if (names.includes(name) && !isDraining) this.#markDrained(name, true);

@@ -687,17 +687,21 @@ test("a step that cannot work on the cluster is refused before the steady state"
 });
 
 test("a node is not added during a fault that would spare it", async () => {
-  const addedDuring = async (fault: object) => {
+  const addedDuring = async (fault: CurrentFault["fault"]) => {
     const added: string[] = [];
-    const nodes = { add: async (zone: string) => (added.push(zone), "node-2") };
+    const nodes = {
+      add: async (zone: string) => (added.push(zone), "node-2"),
+      discard: async () => {},
+      lose: async () => {},
+    };
     const { others, run } = cluster({ more: { ...mockOperations().more, nodes } });
-    others.push({ id: "a", fault: { forMs: 60_000, ...fault }, processes: ["node-1"], since: 0, until: null });
+    others.push({ id: "a", fault, processes: ["node-1"], since: 0, until: null });
     const { why } = await run(drillOf(operation("add", "az-1", { withinMs: 1_000 })));
-    assert.equal(/would not affect the new node/.test(why ?? ""), added.length === 0, why);
+    assert.equal(/would not affect the new node/.test(why ?? ""), added.length === 0, why ?? "");
     return added;
   };
   assert.deepEqual(await addedDuring({ kind: "slow-disk", target: "az-1", ms: 50 }), []);
-  assert.deepEqual(await addedDuring({ kind: "partition", target: "az-2" }), []);
+  assert.deepEqual(await addedDuring({ kind: "cut", target: "az-2" }), []);
   assert.deepEqual(await addedDuring({ kind: "slow-disk", target: "az-2", ms: 50 }), ["az-1"]);
 });
 

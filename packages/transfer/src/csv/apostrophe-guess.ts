@@ -3,7 +3,7 @@
 // spaces, every row is complete, lines end in CRLF, and no text begins like a formula. In any other file such a cell is
 // ambiguous, because the file may also be an export that was edited.
 import { FileProblem, shown } from "../file-problem.ts";
-import type { Cell } from "./column-guess.ts";
+import type { Cell } from "./cell-numbers.ts";
 import type { CsvRow } from "./csv-rows.ts";
 import type { Column, Header } from "./header.ts";
 import { isGuarded, textOfCell } from "./text-escaping.ts";

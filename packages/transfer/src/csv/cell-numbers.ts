@@ -3,6 +3,11 @@
 // digits than a spreadsheet keeps, which are usually identifiers.
 export type DecimalMark = "." | ",";
 
+export interface Cell {
+  readonly row: number;
+  readonly text: string;
+}
+
 export interface CellNumber {
   /** The number with a decimal point and no separators: -1234.5 */
   readonly plain: string;

@@ -1,7 +1,7 @@
 // Warns about cells that mean more to a person than to the import: amounts, dates and the label of a total. The import
 // keeps them as written, because a guess could change data, and reports that.
 import { shown } from "../file-problem.ts";
-import type { Cell } from "./column-guess.ts";
+import type { Cell } from "./cell-numbers.ts";
 
 /** $12, -€3,50, 12 €, 15% */
 const amount = /^-?\p{Sc}\s?-?\d[\d.,]*$|^-?\d[\d.,]*\s?[\p{Sc}%]$/u;

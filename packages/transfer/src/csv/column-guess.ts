@@ -3,7 +3,7 @@
 import { parseNumber } from "@azimuth/model/number.ts";
 import { documentKind } from "./console-cells.ts";
 import { isGuarded, isMarkedCell } from "./text-escaping.ts";
-import { isShortened, readCellNumber, type CellNumber, type DecimalMark } from "./cell-numbers.ts";
+import { isShortened, readCellNumber, type Cell, type CellNumber, type DecimalMark } from "./cell-numbers.ts";
 import { NumberSpellings, type ChangedCell } from "./number-spellings.ts";
 import { VersionGuess } from "./version-guess.ts";
 
@@ -16,11 +16,6 @@ export type GuessedType =
   | { readonly kind: "number"; readonly mark: DecimalMark; readonly changed?: ChangedCell | undefined }
   /** An ambiguous cell. `choices` are its interpretations. */
   | { readonly kind: "unclear"; readonly cell: Cell; readonly choices: readonly string[] };
-
-export interface Cell {
-  readonly row: number;
-  readonly text: string;
-}
 
 const sampledCells = 1000;
 /** 192.168.100.200 would read as billions. */

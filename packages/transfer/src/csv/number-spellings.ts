@@ -2,8 +2,7 @@
 // 250.1. It compares the cells with the column's first values only, so that its memory is bounded. A later pair that
 // differs in final zeros is still reported as a changed cell.
 import { comparedValuesMax } from "../limits.ts";
-import type { CellNumber } from "./cell-numbers.ts";
-import type { Cell } from "./column-guess.ts";
+import type { Cell, CellNumber } from "./cell-numbers.ts";
 
 export interface ChangedCell extends Cell {
   /** The number that the cell becomes. */

@@ -2,7 +2,7 @@
 // separators. A file is padded if its header has such spaces, if spaces precede an opening quote, or if every separator
 // before an unquoted cell is followed by one.
 import { shown } from "../file-problem.ts";
-import type { Cell } from "./column-guess.ts";
+import type { Cell } from "./cell-numbers.ts";
 import type { UnquotedCell } from "./csv-rows.ts";
 import type { Column } from "./header.ts";
 

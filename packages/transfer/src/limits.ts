@@ -8,6 +8,8 @@ export const columnsReadMax = 65_536;
 export const headerEndMax = 512 * 1024;
 /** The number of distinct values in a column with which its other numbers are compared. */
 export const comparedValuesMax = 10_000;
+/** The number of such values in all columns together. */
+export const comparedValuesInFileMax = 200_000;
 /** The maximum length of one item's JSON or Ion, which allows for white space and escapes. */
 export const itemTextLengthMax = 8 * 1024 * 1024;
 /** An item has at most 32 levels, and DynamoDB JSON takes two brackets for each. */

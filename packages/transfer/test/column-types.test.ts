@@ -63,7 +63,12 @@ test("cells that differ only in final zeros are rejected until their column has 
   await assert.rejects(read({ A }), {
     message: /^Row 4, column "A": 250\.1 can be the same number as 250\.10 in row 3 or text; pass --types/,
   });
-  await assert.rejects(read({ A: ["250", "250.0"] }), /250\.0 can be the same number as 250 in row 2/);
+  for (const prices of [
+    ["10", "10.00"],
+    ["10.00", "10"],
+  ]) {
+    assert.match((await read({ A: prices })).notes.join(), /so 10\.00 in row \d becomes 10;/);
+  }
   await assert.rejects(read({ A: ["2,50", "2,5"] }), /2,5 can be the same number as 2,50 in row 2/);
   assert.deepEqual(await read({ A }, { types: new Map([["A", "N"]]) }), {
     A: ["N 250", "N 250.1", "N 250.1"],

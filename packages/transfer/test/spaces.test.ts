@@ -49,6 +49,17 @@ test("a file with spaces around its separators gives the items of a clean one, a
   }
 });
 
+test("the padding after a closing quote is no part of the cell", async () => {
+  for (const text of [
+    'id , text  , n\na  , "x, y"  , 1\n',
+    'id \ttext\tn\na\t"x, y" \t1\n',
+    'id,text,n\na, "x, y" , 1\n',
+  ]) {
+    assert.deepEqual((await read(text)).items, [{ id: "a", text: "x, y", n: 1 }], text);
+  }
+  assert.deepEqual((await read('id \ttext\tn\n"a"\t\t1\n')).items, [{ id: "a", n: 1 }]);
+});
+
 test("ImportTable keeps the spaces even if every cell begins with one", async () => {
   const { items } = await read("id,text\na, x\n", { allText: true, isLiteral: true });
   assert.deepEqual(items, [{ id: "a", text: " x" }]);

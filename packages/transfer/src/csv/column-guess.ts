@@ -32,12 +32,17 @@ export class ColumnGuess {
   #hasTypedDocument = false;
   /** The first cell that is neither a number nor a boolean. */
   #text: Cell | undefined;
-  readonly #interpretations = { ".": new Interpretation(), ",": new Interpretation() };
+  readonly #interpretations: Readonly<Record<DecimalMark, Interpretation>>;
   readonly #versions = new VersionGuess<Cell>();
   /** The first cell whose value differs between a decimal point and a decimal comma. */
   #ambiguous: Cell | undefined;
   /** The first cell that may be a number or text, such as 4.9E+10 or 555 123. */
   #doubtful: { readonly cell: Cell; readonly choices: readonly string[] } | undefined;
+
+  /** `valuesMax` is the number of distinct values with which the other numbers are compared. */
+  constructor(valuesMax: number) {
+    this.#interpretations = { ".": new Interpretation(valuesMax), ",": new Interpretation(valuesMax) };
+  }
 
   /** Records a trimmed cell. Empty cells and cells with an explicit type are ignored. */
   see(text: string, row: number): void {
@@ -150,7 +155,11 @@ class Interpretation {
   firstNonNumber: Cell | undefined;
   isGrouped = false;
   hasDecimals = false;
-  readonly spellings = new NumberSpellings();
+  readonly spellings: NumberSpellings;
+
+  constructor(valuesMax: number) {
+    this.spellings = new NumberSpellings(valuesMax);
+  }
 
   see(number: CellNumber | undefined, cell: Cell): void {
     if (number === undefined) return void (this.firstNonNumber ??= cell);

@@ -103,9 +103,9 @@ export async function* parsedRows(
 ): AsyncGenerator<readonly CsvRow[]> {
   // csv-parse builds an Error with a stack trace for every row of an unexpected length, even when it accepts the row.
   // That makes a file of blank lines many times slower to read, so every length is declared as the expected one.
-  const parser: Parser = parse(
-    csvOptions(separator, (cells) => (stateOf(parser).expectedRecordLength = cells), rowsBefore, keep),
-  );
+  const options = csvOptions(separator, (cells) => (stateOf(parser).expectedRecordLength = cells), rowsBefore, keep);
+  // Without `rtrim`, the padding after a closing quote would make both quotes a part of the cell.
+  const parser: Parser = parse({ ...options, rtrim: options.ltrim === true });
   const text = Readable.from(chunks, { highWaterMark: 2 });
   text.once("error", (error) => parser.destroy(error));
   let row = rowsBefore;
@@ -117,6 +117,9 @@ export async function* parsedRows(
     const { code, records } = error as CsvError & { readonly records?: number };
     const rowLabel = `Row ${(records === undefined ? row : rowsBefore + records) + 1}`;
     if (code === "CSV_QUOTE_NOT_CLOSED") throw new FileProblem(`${rowLabel} has a quote (") that does not end`);
+    if (code === "CSV_NON_TRIMABLE_CHAR_AFTER_CLOSING_QUOTE") {
+      throw new FileProblem(`${rowLabel} has text after a closing quote (")`);
+    }
     if (code === "CSV_MAX_RECORD_SIZE") {
       const { quoting } = stateOf(parser);
       throw new FileProblem(

@@ -1,7 +1,6 @@
 // Finds what a column's cells lose as numbers: a final zero, or the difference between two cells such as 250.10 and
 // 250.1. It compares the cells with the column's first values only, so that its memory is bounded. A later pair that
 // differs in final zeros is still reported as a changed cell.
-import { comparedValuesMax } from "../limits.ts";
 import type { Cell, CellNumber } from "./cell-numbers.ts";
 
 export interface ChangedCell extends Cell {
@@ -10,13 +9,18 @@ export interface ChangedCell extends Cell {
 }
 
 export class NumberSpellings {
-  /** The first two cells that differ in their final zeros. */
+  /** The first two cells with decimals that differ in their final zeros. A price list may well have 10 and 10.00. */
   merged: { readonly first: Cell; readonly second: Cell } | undefined;
   readonly #firstByValue = new Map<string, { readonly cell: Cell; readonly decimals: number }>();
   #changed: ChangedCell | undefined;
   /** The first cell such as 980.0, which is how programs write a whole number in a column of floats. */
   #wholeFloat: ChangedCell | undefined;
   #hasInteger = false;
+  readonly #valuesMax: number;
+
+  constructor(valuesMax: number) {
+    this.#valuesMax = valuesMax;
+  }
 
   see({ plain, decimals }: CellNumber, cell: Cell): void {
     const hasFinalZero = decimals > 0 && plain.endsWith("0");
@@ -26,8 +30,10 @@ export class NumberSpellings {
     else if (hasFinalZero) this.#changed ??= { ...cell, value };
     const first = this.#firstByValue.get(value);
     if (first === undefined) {
-      if (this.#firstByValue.size < comparedValuesMax) this.#firstByValue.set(value, { cell, decimals });
-    } else if (first.decimals !== decimals) this.merged ??= { first: first.cell, second: cell };
+      if (this.#firstByValue.size < this.#valuesMax) this.#firstByValue.set(value, { cell, decimals });
+    } else if (first.decimals !== decimals && first.decimals > 0 && decimals > 0) {
+      this.merged ??= { first: first.cell, second: cell };
+    } else if (first.cell.text !== value && cell.text === value) this.#changed ??= { ...first.cell, value };
     else if (first.cell.text !== cell.text) this.#changed ??= { ...cell, value };
   }
 

@@ -11,7 +11,7 @@ import { FileProblem, messageForFile, shown } from "../file-problem.ts";
 import type { ReadRow } from "../read-row.ts";
 import { parsePlainJson, typedValue, valueOfPlain } from "../json/plain-json.ts";
 import { parseJson } from "../json/read-json.ts";
-import { headerEndMax } from "../limits.ts";
+import { comparedValuesInFileMax, comparedValuesMax, headerEndMax } from "../limits.ts";
 import { ApostropheGuess, type Apostrophes } from "./apostrophe-guess.ts";
 import { readCellNumber, type DecimalMark } from "./cell-numbers.ts";
 import { ColumnGuess, type GuessedType } from "./column-guess.ts";
@@ -83,12 +83,13 @@ async function survey(open: () => AsyncIterable<string>, options: CsvOptions, is
     separator,
     headers,
   });
-  const guesses = header.columns.map(() => new ColumnGuess());
+  const valuesMax = Math.min(comparedValuesMax, Math.floor(comparedValuesInFileMax / header.columns.length));
+  const guesses = header.columns.map(
+    (column) => new ColumnGuess(options.allText || givenTypeOf(column, options) ? 0 : valuesMax),
+  );
   // The work for a row depends on its own cells, not on the width of the header.
   const guessByIndex = neededGuesses(header, guesses, options);
-  const keyColumns = header.columns
-    .filter(({ name }) => keys.includes(name))
-    .map((column) => ({ index: column.index, type: givenTypeOf(column, options) }));
+  const keyColumns = header.columns.filter(({ name }) => keys.includes(name));
   const keyIndex = header.columns.find(({ name }) => name === key.partition.name)?.index ?? 0;
   let rows = 0;
   let lastKey = { row: 0, text: "" };
@@ -100,7 +101,7 @@ async function survey(open: () => AsyncIterable<string>, options: CsvOptions, is
     if (row === header.row) return;
     rows++;
     // Units below the header and totals below the rows are not items, and must not make a column text.
-    if (keyColumns.some(({ index, type }) => textOf(cells[index] ?? "", type) === "")) return;
+    if (keyColumns.some(({ index }) => (cells[index] ?? "").trim() === "")) return;
     lastKey = { row, text: (cells[keyIndex] ?? "").trim() };
     cells.forEach((cell, index) => guessByIndex.get(index)?.see(cell.trim(), row));
   };

@@ -480,6 +480,12 @@ test("consumed units get a plain all-clear only with the throttle events of thei
   assert.equal((await of(`${writes}, { put: ie.json }`, indexed)).verdict, "clear");
 });
 
+test("throttle events that lie far apart do not lengthen the replay", async () => {
+  const files = { "w.json": statistics(consumed, () => 5), "e.json": eventsOf("WriteThrottleEvents", 1, 18) };
+  const { measures } = await askReplay(described(), "{ put: w.json }, { put: e.json, per: 1min }", files);
+  assert.equal(measures.servedPerSecond!.toFixed(2), "5.10");
+});
+
 test("throttle events that the run does not reproduce leave its all-clear conditional", async () => {
   const files = { "w.json": statistics(consumed, () => 5), "e.json": eventsOf("WriteThrottleEvents", 10) };
   const of = (table: string) => askReplay(described(), "{ put: w.json }, { put: e.json, per: 1min }", files, table);

@@ -229,7 +229,7 @@ test("sums with gaps between all of them may be those of single minutes", async 
   assert.equal((await of("writeUnits: 500", "per: 1min")).verdict, "throttled");
   assert.equal((await of("writeUnits: 500", "per: 20min")).verdict, "clear");
   assert.equal((await of("mode: on-demand")).verdict, "clear");
-  assert.equal(await pointsOf(job, "put: m.txt, per: 1min"), "0:3000 1:3000 1:0 20:0 20:3000 21:3000 21:0 40:0");
+  assert.equal(await pointsOf(job, "put: m.txt, per: 1min"), "0:3000 1:3000 1:0 20:0 20:3000 21:3000");
 });
 
 test("two weeks of metrics need a duration, and one week does not", async () => {

@@ -123,9 +123,7 @@ function rateOf(series: Series, spec: RateFile): Rate {
     partialMetric: isMetric && !isOfTable ? partialMetric.exec(label)?.[0] : undefined,
   };
   if (!hasSteps) return { ...rate, points: readings, singleSumSeconds: hasSums ? perMs / 1_000 : undefined };
-  const steps = stepsOf(readings, gapMs / 1_000);
-  const points = valueMs < gapMs ? shortenedSteps(steps, valueMs / 1_000) : steps;
-  return { ...rate, points, stepSeconds: gapMs / 1_000 };
+  return { ...rate, points: stepsOf(readings, valueMs / 1_000), stepSeconds: valueMs / 1_000 };
 }
 
 /**

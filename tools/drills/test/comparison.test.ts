@@ -217,22 +217,35 @@ test("consumed capacity is the growth of the counters, and is unknown if one beg
 test("a program that began fewer calls during the faults does not win, because they may have waited in its client", () => {
   const verdict = verdictOf(lostUpdate);
   const faults = [{ fault: "throttling", processes: [], began: start, ended: start, touched: 1 }];
-  const runsOf = (p99Ms: number, calls: number, { faultMs = 10_000, load = verdict.drill.load } = {}) => {
+  const runsOf = (p99Ms: number, calls: number, { faultMs = 10_000, steady = 200, load = verdict.drill.load } = {}) => {
     const run = summarizeRun({
       ...verdict,
       faults,
       drill: { ...verdict.drill, load },
-      times: { ...verdict.times, faultsEnded: verdict.times.faultsBegan + faultMs },
-      stats: { ...verdict.stats, during: { ...verdict.stats.during, calls } },
+      times: {
+        began: start,
+        faultsBegan: start + 10_000,
+        faultsEnded: start + 10_000 + faultMs,
+        ended: start + 30_000,
+      },
+      stats: {
+        ...verdict.stats,
+        before: { ...verdict.stats.before, calls: steady },
+        during: { ...verdict.stats.during, calls },
+      },
     });
     return [1, 2, 3].map((seed) => ({ ...run, seed, values: { p99Ms } }));
   };
   const queued = compare(runsOf(100, 60), runsOf(5_000, 200));
   assert.deepEqual([queued.winner, queued.measures.filter(({ winner }) => winner !== null)], [null, []]);
-  assert.match(queued.summary, /^A is better than B in p99 latency\. It began fewer calls, .* drill it as a service/);
+  assert.match(
+    queued.summary,
+    /^A is better than B in p99 latency\. Its rate of calls fell more, .* drill it as a service/,
+  );
   assert.equal(compare(runsOf(100, 195), runsOf(5_000, 200)).winner, "A");
   assert.equal(compare(runsOf(100, 200), runsOf(5_000, 60)).winner, "A");
   assert.equal(compare(runsOf(100, 60, { faultMs: 3_000 }), runsOf(5_000, 200)).winner, "A");
+  assert.equal(compare(runsOf(100, 100, { steady: 100 }), runsOf(5_000, 200)).winner, "A", "it needs fewer calls");
   const load = { name: "shop", perSecond: 6 } as const;
   assert.equal(compare(runsOf(100, 60, { load }), runsOf(5_000, 200)).winner, "A");
 });

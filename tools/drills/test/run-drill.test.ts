@@ -687,15 +687,24 @@ test("a step that cannot work on the cluster is refused before the steady state"
 });
 
 test("a node is not added during a fault that would spare it", async () => {
-  const addedDuring = async (fault: CurrentFault["fault"]) => {
+  const addedDuring = async (fault: CurrentFault["fault"], isEnding = false) => {
     const added: string[] = [];
     const nodes = {
       add: async (zone: string) => (added.push(zone), "node-2"),
       discard: async () => {},
       lose: async () => {},
     };
-    const { others, run } = cluster({ more: { ...mockOperations().more, nodes } });
-    others.push({ id: "a", fault, processes: ["node-1"], since: 0, until: null });
+    const { clock, others, run } = cluster({ more: { ...mockOperations().more, nodes } });
+    clock.after(900, () => {
+      others.push({
+        id: "a",
+        fault,
+        processes: ["node-1"],
+        since: 0,
+        until: isEnding ? clock.wallNow() + 2_000 : null,
+      });
+      if (isEnding) clock.after(2_000, () => others.pop());
+    });
     const { why } = await run(drillOf(operation("add", "az-1", { withinMs: 1_000 })));
     assert.equal(/would not affect the new node/.test(why ?? ""), added.length === 0, why ?? "");
     return added;
@@ -703,6 +712,7 @@ test("a node is not added during a fault that would spare it", async () => {
   assert.deepEqual(await addedDuring({ kind: "slow-disk", target: "az-1", ms: 50 }), []);
   assert.deepEqual(await addedDuring({ kind: "cut", target: "az-2" }), []);
   assert.deepEqual(await addedDuring({ kind: "slow-disk", target: "az-2", ms: 50 }), ["az-1"]);
+  assert.deepEqual(await addedDuring({ kind: "cut", target: "az-2" }, true), ["az-1"]);
 });
 
 test("an observation passes with an operation that someone else has finished, and with no other", async () => {

@@ -19,6 +19,7 @@ import {
   narrowGaps,
   narrowOutsideGaps,
 } from "../measure/calls/unchecked-calls.ts";
+import { findAwaitingRetry } from "../measure/calls/call-stats.ts";
 import { countTouched, describeUnreached } from "../measure/fault-effects.ts";
 import { addExamples } from "../measure/findings/add-examples.ts";
 import type { Finding } from "../measure/findings/finding.ts";
@@ -94,6 +95,7 @@ export function examineTraffic(
       tables: regional,
       regionOutages,
       outages: stats.outages,
+      awaitingRetry: findAwaitingRetry(calls, times.ended),
       records: traffic.requests.slice(0, records.length + readBack.regions.requestCount),
       calls: calls.filter(({ began }) => began <= times.ended),
     });

@@ -3,6 +3,7 @@
 import { measurePhases, tallyOf, type Phase, type PhaseStep } from "@azimuth/runs/measures/phases.ts";
 import type { UserRequest } from "@azimuth/zonal-service/evidence.ts";
 import type { History } from "../evidence/history.ts";
+import { findAwaitingRetry } from "../measure/calls/call-stats.ts";
 import type { MeasuredCalls } from "./measure-calls.ts";
 
 export interface DrillPhaseFigures extends Phase {
@@ -21,7 +22,10 @@ export function judgePhases(
   }
   // A built-in load records its own calls that reached no router.
   const gaps = [...lost, ...(unanswered.length === 0 ? unserved : [])];
-  const tallies = calls.map((call) => tallyOf(call, call.outcome === "completed"));
+  const awaiting = findAwaitingRetry(calls, run.times.ended);
+  const tallies = calls
+    .filter((call) => !awaiting.has(call))
+    .map((call) => tallyOf(call, call.outcome === "completed"));
   return measurePhases(tallies, stepsOf(run), run.times).map((phase) =>
     gaps.some(({ began, ended }) => began < phase.ended && ended > phase.began)
       ? { ...phase, isIncomplete: true }

@@ -7,7 +7,7 @@ import type { LoggedFault } from "../evidence/logged-fault.ts";
 import { wasRetried, type Call } from "../evidence/traffic/calls.ts";
 import type { Silence } from "../evidence/traffic/segments.ts";
 import { nextAttemptMs } from "../spec/thresholds.ts";
-import { computeCallStats } from "./calls/call-stats.ts";
+import { computeCallStats, findAwaitingRetry } from "./calls/call-stats.ts";
 import { findOutages } from "./calls/outages.ts";
 
 /**
@@ -125,9 +125,10 @@ export function effectsOf(
   const ownCalls = calls.filter((call) => call.began <= times.ended && (call.outcome === "completed" || isOwn(call)));
   const { outages } = findOutages(ownCalls, unserved.filter(isOwn), { within: { began, ended } });
   const downMs = findEndpointOutages([fault], calls).map((period) => period.ended - period.began);
+  const awaiting = findAwaitingRetry(calls, times.ended);
   return {
     ...outside,
-    failed: during.filter(({ outcome }) => outcome === "failed").length,
+    failed: during.filter((call) => call.outcome === "failed" && !awaiting.has(call)).length,
     retried: during.filter(wasRetried).length,
     outageMs: Math.max(outages[0]?.ms ?? 0, ...downMs),
     recoveryMs: outside.hasEnded ? recoveryMs : null,

@@ -53,7 +53,7 @@ export interface ComparedMeasure {
 interface Ranked extends VariantRuns {
   readonly samples: Readonly<Record<RankedName, Sample>>;
   isBelow(name: RankedName, other: Ranked): boolean;
-  /** Returns whether it began clearly fewer calls, so that the others may have waited unseen in its client. */
+  /** Returns whether the faults lowered its rate of calls clearly more, so that calls may have waited unseen in its client. */
   beganFewerCalls(other: VariantRuns): boolean;
 }
 
@@ -112,11 +112,11 @@ function rankedOf(variants: readonly VariantRuns[], omitsAssertions: boolean): r
       variants.map((each) => sampleOf(each, name)),
     ),
   );
-  // The faults of the variants may differ in length, so each count is scaled to the shortest.
-  const shortestMs = Math.min(...variants.flatMap(measuredRuns).flatMap(({ begun }) => begun?.ms ?? []));
+  // Variants may differ in their usual rate and in the length of their faults, so each count is scaled to the least.
+  const usualMin = Math.min(...variants.flatMap(measuredRuns).flatMap(({ begun }) => begun?.usual ?? []));
   const begunOf = (variant: VariantRuns): Sample => ({
     runs: measuredRuns(variant).flatMap(({ seed, begun }) =>
-      begun === undefined || begun.ms === 0 ? [] : { seed, value: (begun.calls * shortestMs) / begun.ms },
+      begun === undefined ? [] : { seed, value: (begun.calls * usualMin) / begun.usual },
     ),
     isLowerBound: false,
   });
@@ -190,7 +190,7 @@ function describeTie(all: readonly Ranked[]): string {
 function describePair(one: Ranked, other: Ranked): string {
   const losses = advantagesOf(other, one);
   const fewer = one.beganFewerCalls(other)
-    ? " It began fewer calls, so others may have waited unseen in its client. To measure that, drill it as a service."
+    ? " Its rate of calls fell more, so some may have waited unseen in its client. To measure that, drill it as a service."
     : one.isBelow("completedCalls", other)
       ? " It completed fewer calls."
       : "";

@@ -16,10 +16,10 @@ export interface RunSummary
   /** The measurements that had not ended with the run, so that their true value is higher. */
   readonly lowerBounds: readonly RankedName[];
   /**
-   * The calls of the period whose latency is ranked, and its length. A service, a built-in load and the comparisons of
-   * 0.8 lack it.
+   * The calls during the faults, and their number at the rate of the steady state. A service, a built-in load, a run
+   * without faults and the comparisons of 0.8 lack it.
    */
-  readonly begun?: { readonly calls: number; readonly ms: number };
+  readonly begun?: { readonly calls: number; readonly usual: number };
   /** The parts of the drill that decide what was measured. The comparisons of 0.8 lack `cluster`. */
   readonly conditions: Readonly<Record<Exclude<Condition, "cluster">, string> & { cluster?: string }>;
   /** The title and the size of each group of findings. */
@@ -62,7 +62,7 @@ export function summarizeRun(verdict: DrillVerdict): RunSummary {
     why,
     ...(verdict.lacksOnlyFault && { lacksOnlyFault: true }),
     ...rankedValuesOf(verdict),
-    ...(users === undefined && !hasBuiltInLoad(verdict.drill) && { begun: rankedPeriodOf(verdict) }),
+    ...(users === undefined && !hasBuiltInLoad(verdict.drill) && begunCallsOf(verdict)),
     conditions: conditionsOf(verdict),
     ...(verdict.measures && measuredOf(verdict)),
     failures: failedChecksOf(verdict),
@@ -90,14 +90,13 @@ export function withoutOutsideFaults(run: RunSummary): RunSummary {
   return { ...run, conditions: { ...run.conditions, faults } };
 }
 
-function rankedPeriodOf({ faults, stats, times }: DrillVerdict): NonNullable<RunSummary["begun"]> {
-  return faults.length > 0
-    ? { calls: stats.during.calls, ms: times.faultsEnded - times.faultsBegan }
-    : { calls: stats.before.calls, ms: times.faultsBegan - times.began };
+function begunCallsOf({ faults, stats, times }: DrillVerdict): Pick<RunSummary, "begun"> {
+  const usual = (stats.before.calls * (times.faultsEnded - times.faultsBegan)) / (times.faultsBegan - times.began);
+  return faults.length > 0 && usual > 0 && usual < Infinity ? { begun: { calls: stats.during.calls, usual } } : {};
 }
 
-function sampleNotes(verdict: DrillVerdict): readonly string[] {
-  const { calls } = rankedPeriodOf(verdict);
+function sampleNotes({ faults, stats }: DrillVerdict): readonly string[] {
+  const { calls } = faults.length > 0 ? stats.during : stats.before;
   return calls < latencyCallsMin ? [`The latency is that of fewer than ${latencyCallsMin} calls.`] : [];
 }
 

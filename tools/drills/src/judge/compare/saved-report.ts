@@ -85,7 +85,7 @@ const runShape: Shape = {
   ...common,
   values: (value) => isJson(value) && Object.values(value).every(isNumber),
   lowerBounds: [isText],
-  begun: optional({ calls: isNumber, ms: isNumber }),
+  begun: optional({ calls: isNumber, usual: isNumber }),
   conditions: Object.fromEntries(conditions.map((name) => [name, name === "cluster" ? optional(isText) : isText])),
   findings: [{ title: isText }],
   failures: [isText],

@@ -29,6 +29,7 @@ export interface RegionsEvidence {
   readonly calls: readonly Call[];
   readonly outages: readonly Outage[];
   readonly regionOutages: readonly RegionOutage[];
+  readonly awaitingRetry?: ReadonlySet<Call>;
 }
 
 export interface RegionsAnalysis {
@@ -88,14 +89,14 @@ export function analyseRegions(evidence: RegionsEvidence): RegionsAnalysis {
   return { summary, findings, items, traffic };
 }
 
-function trafficOf({ log, calls, regionOutages }: RegionsEvidence): readonly RegionTraffic[] {
+function trafficOf({ log, calls, regionOutages, awaitingRetry }: RegionsEvidence): readonly RegionTraffic[] {
   const callsByRegion = Map.groupBy(calls, regionOfCall);
   return log.regions.map((region) => {
     const own = callsByRegion.get(region) ?? [];
     return {
       region,
       calls: own.length,
-      failed: own.filter(({ outcome }) => outcome === "failed").length,
+      failed: own.filter((call) => call.outcome === "failed" && !awaitingRetry?.has(call)).length,
       downMs: regionOutages
         .filter((outage) => outage.region === region)
         .reduce((sum, { began, ended }) => sum + ended - began, 0),

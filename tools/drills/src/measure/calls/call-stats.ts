@@ -58,7 +58,7 @@ export function computeCallStats(
   const doubtfulLoss = falls.find(({ mayBeChance }) => mayBeChance);
   const silentMs = (expectsTraffic ? (findReturn(seen, times) ?? 0) : 0) - times.faultsEnded;
   const recoveryMs = trafficLosses.length > 0 || after.length === 0 ? null : recoveryOf(seen, before, times, tolerate);
-  const awaitingRetry = countAwaitingRetry(seen, times.ended);
+  const awaitingRetry = findAwaitingRetry(seen, times.ended).size;
   return {
     calls: seen.length,
     failed: seen.filter(({ outcome }) => outcome === "failed").length - awaitingRetry,
@@ -74,20 +74,17 @@ export function computeCallStats(
   };
 }
 
-/** Counts the calls that got an error with attempts left, and whose backoff, which doubles, may outlast the drill. */
-function countAwaitingRetry(calls: readonly Call[], ended: number): number {
+/** Returns the calls that got an error with attempts left, and whose backoff, which doubles, may outlast the drill. */
+export function findAwaitingRetry(calls: readonly Call[], ended: number): ReadonlySet<Call> {
   const pauseMsMax = calls
     .flatMap(({ attempts }) => attempts.slice(1).map(({ began }, before) => began - (attempts[before]?.ended ?? began)))
     .reduce((longest, ms) => Math.max(longest, ms), 0);
-  return calls
-    .flatMap(({ attempts }) => attempts.slice(-1))
-    .filter(
-      (last) =>
-        isFailure(last) &&
-        last.status !== 0 &&
-        last.attempt < (last.attemptsMax ?? 0) &&
-        last.ended + 2 * pauseMsMax > ended,
-    ).length;
+  const mayBeRetried = (last: Call["attempts"][number]): boolean =>
+    isFailure(last) &&
+    last.status !== 0 &&
+    last.attempt < (last.attemptsMax ?? 0) &&
+    last.ended + 2 * pauseMsMax > ended;
+  return new Set(calls.filter(({ attempts }) => attempts.slice(-1).some(mayBeRetried)));
 }
 
 function latencyOf(calls: readonly Call[]): Latency {

@@ -1,5 +1,6 @@
 // Runs the `node` steps of a drill on a real cluster, logs them beside its faults, and undoes its drains at the end. An
 // operation that does not finish ends the steps, because the later ones may depend on it. The drill is still judged.
+import type { CurrentFault } from "@azimuth/faults/fault.ts";
 import { describeFault, nameOf } from "@azimuth/faults/fault-names.ts";
 import { isChosenTarget } from "@azimuth/faults/targets.ts";
 import { listText } from "@azimuth/foundation/text/words.ts";
@@ -23,6 +24,7 @@ import { performOperation, type OperatedCluster } from "@azimuth/runs/cluster/pe
 import { nodeChangesIn, type Drill } from "../../spec/drill.ts";
 import type { DrillDeps } from "../drill-deps.ts";
 import type { ClusterContext } from "./cluster-steps.ts";
+import { faultSlackMs } from "./correct-faults.ts";
 import { loggedOperation } from "./seen-operations.ts";
 
 interface Context extends ClusterContext {
@@ -31,6 +33,8 @@ interface Context extends ClusterContext {
 }
 
 const undoMsMax = 30_000;
+/** A fault ends later than its step, by the time that its injection or a graceful shutdown has taken. */
+const lateEndMsMax = 3_000;
 const undoneText = "A later step undid it.";
 
 export class OperationSteps {
@@ -81,8 +85,7 @@ export class OperationSteps {
     const { names, problems } = targetsOf(step, zones, view, context.random);
     if (problems.length > 0) return context.abort(`The step "node: ${step.change}" failed. ${problems.join(" ")}`);
     if (step.change === "lose") return this.#lose(context, step, names);
-    const active = step.change === "add" ? await this.#deps.listFaults() : [];
-    const sparing = active.find(({ fault }) => names.some((zone) => sideOfNewNode(fault, zone) !== undefined));
+    const sparing = step.change === "add" ? await this.#findSparingFault(names, context.ending) : undefined;
     if (sparing !== undefined) {
       return context.abort(
         `The step "node: add" was refused, because the active fault "${describeFault(sparing.fault)}" would not ` +
@@ -125,6 +128,18 @@ export class OperationSteps {
           : `${name} may still be drained: \`azimuth drain --undo ${name}\` puts it back into service.`,
       );
     }
+  }
+
+  /** Returns an active fault that should affect a new node in one of the zones, and is not about to end. */
+  async #findSparingFault(zones: readonly string[], ending: Ending): Promise<CurrentFault | undefined> {
+    const { clock } = this.#deps;
+    const list = async () =>
+      (await this.#deps.listFaults()).filter(({ fault }) => zones.some((zone) => sideOfNewNode(fault, zone)));
+    const active = await list();
+    const restMs = Math.max(0, ...active.map(({ until }) => (until ?? Infinity) - clock.wallNow()));
+    if (active.length === 0 || restMs > lateEndMsMax) return active[0];
+    await sleep(clock, restMs + faultSlackMs, ending);
+    return (await list())[0];
   }
 
   async #perform(

@@ -475,8 +475,8 @@ test("an application gets empty data volumes, which every service that mounted t
     ],
   );
   assert.match(text, /^ {2}azimuth-own-uploads: /m);
-  assert.match(output, /api starts with an empty volume in place of uploads\./);
-  assert.doesNotMatch(output, /A drill can change/);
+  assert.match(output, /api, files and seed start with an empty volume in place of uploads\./);
+  assert.deepEqual(output.match(/A drill can change.*?\. /g), ["A drill can change what seed keeps in dumps. "]);
 });
 
 test("an application keeps the mounts that it may need to start, and a warning names the writable ones", async () => {
@@ -501,10 +501,7 @@ volumes:
     "api",
   );
   assert.doesNotMatch(text, /azimuth-own/);
-  assert.match(
-    output,
-    /A drill can change what api keeps in .\/src, .\/data, modules, maven, synced, bound and parts\./,
-  );
+  assert.match(output, /A drill can change what api keeps in .\/src, .\/data, synced, bound and parts\./);
 });
 
 test("a store in no zone gets empty volumes too, but a job with its image does not", async () => {
@@ -518,6 +515,87 @@ test("a store in no zone gets empty volumes too, but a job with its image does n
   );
   assert.match(output, /db starts with an empty volume in place of rows\..*db is in no zone/s);
   assert.deepEqual([services.db.volumes, services.seed], [["azimuth-own-rows:/var/lib/postgresql"], undefined]);
+});
+
+test("a mount of volumes_from counts as the service's own", async () => {
+  const { services, output } = await compose(
+    `services:
+  api: { build: ., expose: [80], depends_on: [db], volumes_from: [files, "container:old"] }
+  files: { image: busybox, command: "true", volumes: ["uploads:/uploads", "./media:/media"] }
+  db: { image: mysql:8, volumes_from: [rows] }
+  rows: { image: busybox, command: "true", volumes: ["./mysql:/var/lib/mysql"] }
+  backup: { image: busybox, profiles: [rare], volumes_from: ["rows:ro"], volumes: ["./saved:/saved"] }`,
+    "api",
+  );
+  const rows = "azimuth-own-rows-var-lib-mysql:/var/lib/mysql";
+  assert.deepEqual(
+    ["api-1", "db-1", "rows", "backup"].map((name) => services[name].volumes),
+    [["azimuth-own-uploads:/uploads"], [rows], [rows], [`${rows}:ro`]],
+  );
+  assert.match(output, /keeps? in .\/media.*keeps in the volumes of old\..*backup keeps in .\/saved\./s);
+});
+
+test("a store's setup jobs share its empty volume, and a warning names where they could save it", async () => {
+  const { services, output } = await compose(
+    `services:
+  api: { build: ., expose: [80], depends_on: [db, cache] }
+  db: { image: postgres:18, volumes: ["pg:/var/lib/postgresql"] }
+  restore: { image: alpine, profiles: [setup], volumes: ["pg:/pg", "./backup:/backup"] }
+  save: { image: alpine, profiles: [setup], volumes: ["pg:/pg:ro", "./backup:/backup"] }
+  cache: { image: redis, volumes: ["./redis:/data"], depends_on: { own: { condition: service_completed_successfully } } }
+  own: { image: busybox, command: chown -R 1001 /d, volumes: ["./redis:/d"] }`,
+    "api",
+  );
+  assert.deepEqual(
+    ["restore", "save", "own", "cache-1"].map((name) => services[name]?.volumes),
+    [["azimuth-own-pg:/pg"], undefined, ["azimuth-own-cache-data:/d"], ["azimuth-own-cache-data:/data"]],
+  );
+  assert.match(output, /A drill can change what restore keeps in .\/backup\./);
+});
+
+test("a store keeps the mounts that it needs to start, but not an external data directory", async () => {
+  const { services, output } = await compose(
+    `services:
+  api: { build: ., expose: [80] }
+  db: { image: postgres:18, volumes: ["init:/docker-entrypoint-initdb.d"] }
+  mongo: { image: mongo:7, command: --logpath /data/db/a.log, volumes: ["documents:/data/db", "key:/keys"] }
+  cache: { image: redis, command: redis-server /data/redis.conf, volumes: ["./redis:/data"] }
+volumes: { documents: { external: true }, key: { external: true } }`,
+    "api",
+  );
+  assert.deepEqual(
+    ["db-1", "mongo-1", "cache-1"].map((name) => services[name].volumes),
+    [undefined, ["azimuth-own-documents:/data/db"], undefined],
+  );
+  assert.match(output, /mongo keeps in key\..*cache keeps in .\/redis\./s);
+});
+
+test("a folder at a store's usual data directory, or at PGDATA, gets an empty volume", async () => {
+  const { output } = await compose(
+    `services:
+  api: { build: ., expose: [80] }
+  db: { image: postgres:18, environment: { PGDATA: /pg/rows }, volumes: ["./db:/pg"] }
+  search: { image: elasticsearch:8.15.0, volumes: ["./search:/usr/share/elasticsearch/data"] }
+  queue: { image: rabbitmq, volumes: ["./queue:/var/lib/rabbitmq/mnesia"] }`,
+    "api",
+  );
+  for (const name of ["db", "search", "queue"])
+    assert.ok(output.includes(`${name} starts with an empty volume in place of ./${name}.`), output);
+});
+
+test("the messages name each mount of data once, even under /etc, and leave out code and packages", async () => {
+  const volumes = `[".:/app", "./package.json:/app/package.json", "modules:/app/node_modules", "./a.sqlite:/a.sqlite",
+    "state:/etc/app/data", "sites:/sites", "logs:/logs"]`;
+  const { output } = await compose(
+    `services:
+  api: { build: ., expose: [80], volumes: ${volumes} }
+  worker: { build: ., command: node worker.js, volumes: ${volumes} }`,
+    "api",
+  );
+  assert.deepEqual(output.match(/(api|worker)( and \w+)? (starts? with|keeps? in) .*?\.(?=\s)/g), [
+    "api and worker start with empty volumes in place of sites and logs.",
+    "api and worker keep in the project's folder, ./a.sqlite and state.",
+  ]);
 });
 
 test("instances that mount the user's AWS files read those that the agent generates from them", async () => {

@@ -6,6 +6,7 @@ import { exposedMountsOf, replacedMountsOf } from "./plan/data-volumes.ts";
 import { memberCount } from "./plan/plan-cluster.ts";
 import { copiesTables, inactiveServicesOf, type OverrideRequest, type PlannedService } from "./plan/planned-service.ts";
 import { isFastCgi } from "./project/known-programs.ts";
+import type { UserService } from "./project/read-project.ts";
 import { healthCheckOf, isGrpc, isPort, stopOf } from "./project/service-facts.ts";
 import { containerPortsOf, replicasOf, sharedFieldsOf } from "./project/service-fields.ts";
 import { fillVariables } from "./project/variables.ts";
@@ -20,10 +21,10 @@ export function choicesOf(request: OverrideRequest, { proposalByName }: Placemen
   const kept = [...project.services.values()].filter((each) => each !== emulator?.service || emulator.servesOthers);
   return [
     ...programs.flatMap((program) => programLines(program, proposalByName.get(program.service.name)?.reason)),
-    ...kept.flatMap((service) =>
-      replacedMountsOf(request, service).map(
-        ({ source }) => `${service.name} starts with an empty volume in place of ${source}.`,
-      ),
+    ...groupMounts(kept, (service) => replacedMountsOf(request, service)).map(
+      ({ names, sources }) =>
+        `${listText(names)} ${names.length > 1 ? "start" : "starts"} with ` +
+        `${sources.length > 1 ? "empty volumes" : "an empty volume"} in place of ${listText(sources)}.`,
     ),
     emulator === undefined
       ? "The instances get their endpoint in AWS_ENDPOINT_URL_DYNAMODB (--env, --replace)."
@@ -38,6 +39,24 @@ export function choicesOf(request: OverrideRequest, { proposalByName }: Placemen
     ...inactive.map(({ name }) => `${name} is not started, because its profile is not active (--profile).`),
     `The console will be at http://127.0.0.1:${consolePort}.`,
   ];
+}
+
+/** Names each source once, together with the others that the same services mount. */
+function groupMounts(
+  services: readonly UserService[],
+  mountsOf: (service: UserService) => readonly { readonly source: string }[],
+): readonly Record<"names" | "sources", readonly string[]>[] {
+  const uses = services.flatMap((service) =>
+    mountsOf(service).map(({ source }) => ({ name: service.name, source: sourceText(source) })),
+  );
+  const namesOf = (source: string) => [...new Set(uses.filter((use) => use.source === source).map(({ name }) => name))];
+  const groups = Map.groupBy(new Set(uses.map(({ source }) => source)), (source) => namesOf(source).join(" "));
+  return [...groups].map(([names, sources]) => ({ names: names.split(" "), sources }));
+}
+
+/** Keeps the dots of a path apart from the period of a sentence. */
+function sourceText(source: string): string {
+  return /^\.\/?$/.test(source) ? "the project's folder" : source.replace(/\.$/, "./");
 }
 
 /** Says how many containers `up` starts, and what would save some. */
@@ -117,14 +136,13 @@ export function warningsOf(request: OverrideRequest, { hasTraffic }: { hasTraffi
     ],
     [dropped.length > 0, `${emulator?.name} no longer has ${portsText(dropped)}.`],
     ...programs.flatMap((program) => programWarnings(request, program)),
-    ...[...project.services.values()].map((service): Warning => {
-      const sources = [...new Set(exposedMountsOf(request, service).map(({ source }) => source))];
-      return [
-        sources.length > 0,
-        `A drill can change what ${service.name} keeps in ${listText(sources)}. ` +
+    ...groupMounts([...project.services.values()], (service) => exposedMountsOf(request, service)).map(
+      ({ names, sources }): Warning => [
+        true,
+        `A drill can change what ${listText(names)} ${names.length > 1 ? "keep" : "keeps"} in ${listText(sources)}. ` +
           "If you need that data, drill a copy of it.",
-      ];
-    }),
+      ],
+    ),
   ];
   return warnings.flatMap(([applies, text]) => (applies ? [text] : []));
 }

@@ -101,11 +101,14 @@ func (c *Cluster) isolate(t testing.TB, onUndone func()) *Cluster {
 		Name string `json:"name"`
 	}
 	own.Post("/api/snapshots", nil, &snapshot)
-	inherited := own.faultsByID()
+	inherited := own.listFaults()
 	t.Cleanup(func() {
-		own.endFaultsExcept(inherited)
+		suspended := own.endFaults(inherited)
 		own.Post("/api/snapshots/restore", snapshot, nil)
 		own.Post("/api/snapshots/delete", snapshot, nil)
+		for _, fault := range suspended {
+			own.injectAgain(fault)
+		}
 		onUndone()
 	})
 	return &own

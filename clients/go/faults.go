@@ -7,6 +7,7 @@ import (
 	"maps"
 	"net/http"
 	"reflect"
+	"slices"
 	"time"
 )
 
@@ -112,36 +113,60 @@ func (f *Fault) Heal() {
 	}
 }
 
-// endFaultsExcept ends a test's own faults. One that has the ID of an inherited fault is replaced by that fault.
-func (c *Cluster) endFaultsExcept(inherited map[string]Parameters) {
-	c.t.Helper()
-	if len(inherited) == 0 {
-		c.Post("/api/reset", Parameters{"tables": "keep"}, nil)
-		return
-	}
-	for id, active := range c.faultsByID() {
-		if earlier, exists := inherited[id]; !exists {
-			(&Fault{ID: id, cluster: c}).Heal()
-		} else if !reflect.DeepEqual(earlier, active) {
-			c.inject(earlier)
-		}
-	}
+type listedFault struct {
+	ID    string
+	Fault Parameters
+	Since float64
+	Until *float64
 }
 
-func (c *Cluster) faultsByID() map[string]Parameters {
+// endFaults ends a test's own faults. It also ends and returns the inherited ones that the test has replaced or that
+// could block a restore. Request faults never affect a restore, so they can stay active and keep their count.
+func (c *Cluster) endFaults(inherited []listedFault) (suspended []listedFault) {
 	c.t.Helper()
-	var reply struct {
-		Faults []struct {
-			ID    string
-			Fault Parameters
+	active := c.listFaults()
+	var ending []string
+	for _, each := range active {
+		if at := slices.IndexFunc(inherited, func(other listedFault) bool { return other.ID == each.ID }); at >= 0 {
+			// The cluster lists "responses" as "answers".
+			kind := each.Fault["kind"]
+			if (kind == "answers" || kind == "endpoint") && reflect.DeepEqual(inherited[at], each) {
+				continue
+			}
+			suspended = append(suspended, inherited[at])
 		}
+		ending = append(ending, each.ID)
 	}
+	if len(ending) == len(active) {
+		c.Post("/api/reset", Parameters{"tables": "keep"}, nil)
+		return suspended
+	}
+	for _, id := range ending {
+		(&Fault{ID: id, cluster: c}).Heal()
+	}
+	return suspended
+}
+
+// injectAgain injects a fault for the rest of its duration, which the cluster requires to cover the ramps.
+func (c *Cluster) injectAgain(listed listedFault) {
+	c.t.Helper()
+	if listed.Until != nil {
+		restMs := int64(*listed.Until) - time.Now().UnixMilli()
+		if restMs <= 0 {
+			return
+		}
+		upMs, _ := listed.Fault["rampUpMs"].(float64)
+		downMs, _ := listed.Fault["rampDownMs"].(float64)
+		listed.Fault["forMs"] = max(restMs, int64(upMs+downMs))
+	}
+	c.inject(listed.Fault)
+}
+
+func (c *Cluster) listFaults() []listedFault {
+	c.t.Helper()
+	var reply struct{ Faults []listedFault }
 	must(c.t, c.call(http.MethodGet, "/api/faults", nil, &reply))
-	faults := map[string]Parameters{}
-	for _, active := range reply.Faults {
-		faults[active.ID] = active.Fault
-	}
-	return faults
+	return reply.Faults
 }
 
 func (c *Cluster) responses(effect string, requests Requests, delay time.Duration) *Fault {

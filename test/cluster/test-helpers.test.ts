@@ -7,7 +7,7 @@ import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
-import { before, test } from "node:test";
+import { before, describe, test } from "node:test";
 import { DynamoDB } from "@aws-sdk/client-dynamodb";
 import { useAzimuth } from "@azimuth/cli/testing/node-test.ts";
 import { isFree } from "@azimuth/local-cluster/local-ports.ts";
@@ -72,6 +72,34 @@ test("a parent's faults outlast its subtests, even one that replaces them", asyn
     });
   }
   assert.deepEqual(await faults(), ofParent);
+});
+
+test("a parent's faults keep their end and their count, and a subtest's kill of the same target ends", async (context) => {
+  await azimuth.failRequests({ operation: "Scan", nth: 1 });
+  await db.scan({ TableName: "Pages" });
+  await azimuth.delay("az-1", 1, { forMs: 100_000 });
+  const end = Date.now() + 100_000;
+  await azimuth.kill("leader of Pages");
+  await visits();
+  await context.test("the subtest", async () => {
+    await db.updateItem(add);
+    await azimuth.delay("az-1", 2);
+    await azimuth.kill("leader of Pages");
+  });
+  const faults = await azimuth.faults();
+  assert.equal(faults.find(({ fault }) => fault.kind === "kill")?.processes.length, 1);
+  assert.ok(Math.abs((faults.find(({ fault }) => fault.kind === "delay")?.until ?? 0) - end) < 10_000);
+  assert.equal((await db.scan({ TableName: "Pages" })).$metadata.attempts, 1);
+  assert.equal(await visits(), "1");
+});
+
+describe("a suite", () => {
+  let refusal: unknown;
+  before(async () => void (refusal = await azimuth.throttle().catch((error: unknown) => error)));
+  test("is refused a fault outside its tests", async () => {
+    assert.match(String(refusal), /inject it in `beforeEach` or in the test/);
+    assert.deepEqual(await faultIds(), []);
+  });
 });
 
 test("a test's own cleanup runs after its faults have ended, and before its writes are undone", async (context) => {

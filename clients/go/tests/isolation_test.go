@@ -67,6 +67,19 @@ func TestAParentsFaultsOutlastItsSubtests(t *testing.T) {
 	}
 }
 
+func TestAParentsFaultReturnsAfterTheRestore(t *testing.T) {
+	cluster, db := start(t)
+	killed := cluster.Inject("kill", azimuthtest.Parameters{"target": "az-1", "forMs": 600_000})
+	t.Run("subtest", func(t *testing.T) {
+		own := cluster.Isolate(t)
+		equal(t, countVisit(db), nil)
+		own.Kill("az-2")
+	})
+	equal(t, visits(t, db), "0")
+	// Only an active fault can be healed by its ID.
+	cluster.Post("/api/heal", azimuthtest.Parameters{"id": killed.ID}, nil)
+}
+
 func TestParallelTestsDoNotShareData(t *testing.T) {
 	for range 2 {
 		t.Run("test", func(t *testing.T) {

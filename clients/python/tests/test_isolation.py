@@ -68,6 +68,24 @@ class TestFaultOfAFixture:
         azimuth.fail_requests()
 
 
+@pytest.fixture(scope="class")
+def failing(accounts: Any, azimuth_cluster: Cluster) -> None:
+    azimuth_cluster.fail_requests("DeleteItem")
+    azimuth_cluster.fault("delay", target="az-1", ms=1, for_ms=100_000)
+
+
+@pytest.fixture(scope="class", params=["first", "second"])
+def written(failing: None, accounts: Any, request: pytest.FixtureRequest) -> Any:
+    accounts.put_item(Item={"id": request.param})
+    return request.param
+
+
+class TestCleanupUnderAFault:
+    def test_a_fixtures_write_is_undone(self, written: str, accounts: Any, azimuth: Cluster) -> None:
+        assert ids(accounts) == sorted([written, "seed"])
+        assert len(azimuth.faults()) == 2
+
+
 @pytest.fixture(scope="class", params=["first", "second"])
 def shared(azimuth_cluster: Cluster, request: pytest.FixtureRequest) -> Any:
     table = create_table("OfClass", DeletionProtectionEnabled=True)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from typing import Any
@@ -11,11 +12,15 @@ from .errors import AzimuthError
 
 FaultsById = dict[str, dict[str, Any]]
 
+# These kinds never affect a cleanup, so they stay and keep their count. `responses` is listed as "answers".
+_EXEMPT_KINDS = ("answers", "endpoint")
+
 
 class FixtureFaults:
     def __init__(self, control: Control) -> None:
         self._control = control
         self._kept: FaultsById = {}
+        self._suspended: set[str] = set()
 
     @contextmanager
     def setup(self, add_finalizer: Callable[[Callable[[], None]], None]) -> Iterator[None]:
@@ -34,26 +39,54 @@ class FixtureFaults:
                 del self._kept[name]
                 self._control.remove("/api/heal", {"id": name})
                 if name in replaced:
-                    self._kept[name] = replaced[name]
-                    self._control.call("POST", "/api/faults", replaced[name])
+                    self._inject_again(replaced[name])
 
         add_finalizer(end)
 
-    def end_others(self, end_all: Callable[[], object]) -> None:
-        """Ends a test's own faults. One that has the ID of a fixture's fault is replaced by that fault."""
+    def suspend(self, end_all: Callable[[], object]) -> None:
+        """Ends a test's own faults, and until `resume` those of fixtures that it replaced or that block a cleanup."""
         active = self._active() if self._kept else {}
-        self._kept = {name: fault for name, fault in self._kept.items() if name in active}
-        if not self._kept:
+        self._kept = {name: each for name, each in self._kept.items() if name in active or name in self._suspended}
+        staying = {
+            name
+            for name, each in self._kept.items()
+            if each["fault"]["kind"] in _EXEMPT_KINDS and each == active.get(name)
+        }
+        self._suspended = self._kept.keys() - staying
+        if not staying:
             end_all()
             return
-        for name, fault in active.items():
-            if name not in self._kept:
-                self._control.remove("/api/heal", {"id": name})
-            elif fault != self._kept[name]:
-                self._control.call("POST", "/api/faults", self._kept[name])
+        for name in active.keys() - staying:
+            self._control.remove("/api/heal", {"id": name})
+
+    def resume(self) -> None:
+        names, self._suspended = self._suspended, set()
+        for name in [name for name in self._kept if name in names]:
+            self._inject_again(self._kept.pop(name))
+
+    @contextmanager
+    def suspended(self, end_all: Callable[[], object]) -> Iterator[None]:
+        """Runs a fixture's cleanup without the faults of other fixtures."""
+        if self._kept:
+            self.suspend(end_all)
+        try:
+            yield
+        finally:
+            self.resume()
+
+    def _inject_again(self, listed: dict[str, Any]) -> None:
+        """Injects a fault for the rest of its duration, which the cluster requires to cover the ramps."""
+        fault = dict(listed["fault"])
+        if listed["until"] is not None:
+            rest_ms = int(listed["until"] - time.time() * 1000)
+            if rest_ms <= 0:
+                return
+            fault["forMs"] = max(rest_ms, fault.get("rampUpMs", 0) + fault.get("rampDownMs", 0))
+        self._control.call("POST", "/api/faults", fault)
+        self._kept |= {name: each for name, each in self._active().items() if name == listed["id"]}
 
     def _active(self) -> FaultsById:
-        return {each["id"]: each["fault"] for each in self._control.call("GET", "/api/faults")["faults"]}
+        return {each["id"]: each for each in self._control.call("GET", "/api/faults")["faults"]}
 
     def _active_if_listed(self) -> FaultsById | None:
         """Returns None under fault search, which has no control API."""

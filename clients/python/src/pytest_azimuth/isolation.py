@@ -47,17 +47,18 @@ class Isolation:
             try:
                 with self._log.recording():
                     yield
-                self._faults.end_others(lambda: self._cluster.reset("keep"))
+                self._faults.suspend(self._end_faults)
                 self._snapshots.restore(self._before_test)
             finally:
                 self._before_test = None
+                self._faults.resume()
 
     def before_teardown(self) -> None:
         """Heals the test's faults, so that its fixtures can delete their tables."""
         if self._before_test is not None:
             # An error here would skip the fixtures' teardown. The reset after it reports the same error.
             with suppress(AzimuthError):
-                self._faults.end_others(self._cluster.heal)
+                self._faults.suspend(self._cluster.heal)
 
     @contextmanager
     def fixture_setup(self, add_finalizer: Callable[[Callable[[], None]], None]) -> Iterator[None]:
@@ -66,7 +67,9 @@ class Isolation:
 
         def drop_created() -> None:
             self._fixture_tables -= created
-            drop_tables(self._address, created)
+            if created:
+                with self._faults.suspended(self._end_faults):
+                    drop_tables(self._address, created)
 
         add_finalizer(drop_created)
         before = self._tables_if_reachable()
@@ -85,7 +88,13 @@ class Isolation:
     def fixture_writes(self, scope: str, add_finalizer: Callable[[Callable[[], None]], None]) -> Iterator[None]:
         """Undoes the writes of its block to the existing tables, after the fixture's own teardown."""
         changes: dict[Place, Change] = {}
-        add_finalizer(lambda: undo(self._address, changes))
+
+        def undo_changes() -> None:
+            if changes:
+                with self._faults.suspended(self._end_faults):
+                    undo(self._address, changes)
+
+        add_finalizer(undo_changes)
         # No test follows the session. The reads could also use up a test's faults, or get those of a search.
         is_needless = scope == "session" and not self._nested_changes
         is_skipped = is_needless or self._before_test is not None or self._address.control_url is None
@@ -102,6 +111,9 @@ class Isolation:
         changes.update({place: change for place, change in found.items() if place not in nested})
         for outer in self._nested_changes:
             outer.update(found)
+
+    def _end_faults(self) -> None:
+        self._cluster.reset("keep")
 
     def _contents_if_reachable(self) -> Contents | None:
         try:

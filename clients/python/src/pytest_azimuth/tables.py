@@ -83,7 +83,9 @@ def call(address: Address, operation: str, members: dict[str, object]) -> Any:
         "x-amz-date": _amz_date(),
         "x-amz-target": f"DynamoDB_20120810.{operation}",
     }
-    return send("POST", address.endpoint, body, {**headers, "authorization": _authorization(address, headers, body)})
+    # Faults of the kinds `responses` and `endpoint` never select this user agent.
+    unsigned = {"authorization": _authorization(address, headers, body), "user-agent": "azimuth-control"}
+    return send("POST", address.endpoint, body, headers | unsigned)
 
 
 def _authorization(address: Address, headers: dict[str, str], body: bytes) -> str:

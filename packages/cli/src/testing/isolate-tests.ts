@@ -1,6 +1,7 @@
 // Keeps tests independent. Each test ends with a restore of the snapshot from its start, so the data that `beforeAll`
 // hooks have written is there for every test. An observation (a recording of traffic in the control API) for each test
-// provides its request log. Likewise, the faults of a parent test or a `beforeAll` hook outlast the test.
+// provides its request log. Likewise, the faults of a parent test outlast its subtests. A fault outside a test is
+// refused, because the runners have no common way to tell when the suite of a `beforeAll` hook ends.
 //
 // A restore would remove the items of every other running test. The writes of concurrent tests are therefore never
 // undone, and such tests are refused whatever acts on the whole cluster.
@@ -14,8 +15,10 @@ import type { LoggedRequest, TestCluster } from "./testing-types.ts";
 
 interface RunningTest {
   snapshot?: Snapshot;
-  /** The faults that were active when the test began. */
+  /** The faults that its parents held when the test began. */
   inherited?: FaultsReply["faults"];
+  /** The inherited faults that have been ended for the cleanup, and are injected again after it. */
+  suspended?: FaultsReply["faults"];
   /** The observation's ID, or the reason why the cluster records no requests. */
   observation?: string | Error;
   /** Whether a test other than its parents and subtests has run at the same time. */
@@ -27,6 +30,9 @@ const requestsMax = 20_000;
 const notConcurrently =
   "Faults, verdicts, resets, snapshots and the request log concern the whole cluster, so a " +
   "test that uses them must not run concurrently with another test.";
+const notOutsideTests = "No test is running that would end this fault, so inject it in `beforeEach` or in the test.";
+/** The kinds that never affect a restore, so they stay and keep their count. `responses` is listed as "answers". */
+const exemptKinds: readonly string[] = ["answers", "endpoint"];
 
 /** One cluster's state in a test file, which all calls of `useAzimuth` share. */
 export class TestIsolation {
@@ -85,6 +91,7 @@ export class TestIsolation {
   /** Calls the control API for the current test. */
   readonly call: CallControl = async (path, body) => {
     const running = [...this.#runningById.values()];
+    if (running.length === 0 && path === "/api/faults" && body !== undefined) throw new Error(notOutsideTests);
     if (running.some(({ hasOverlapped }) => hasOverlapped)) throw new Error(notConcurrently);
     for (const test of running) test.hasUsedControl = true;
     return this.#call(path, body);
@@ -100,7 +107,7 @@ export class TestIsolation {
   };
 
   async #prepare(test: RunningTest, isConcurrent: boolean): Promise<void> {
-    test.inherited = await this.#faults();
+    if (this.#runningById.size > 1) test.inherited = await this.#faults();
     try {
       if (!isConcurrent) test.snapshot = await this.#data.snapshot();
     } catch (error) {
@@ -123,17 +130,27 @@ export class TestIsolation {
       if (snapshot !== undefined) await this.#call("/api/snapshots/restore", { name: snapshot.name });
     } finally {
       if (snapshot !== undefined) await this.#data.deleteSnapshot(snapshot);
+      for (const fault of test.suspended ?? []) await this.#injectAgain(fault);
     }
   }
 
-  /** Ends the test's own faults. One that has replaced an inherited fault has its ID, and is replaced in turn. */
-  async #endFaults({ inherited = [] }: RunningTest): Promise<void> {
-    if (inherited.length === 0) return this.#data.reset("keep");
-    for (const active of await this.#faults()) {
-      const earlier = inherited.find(({ id }) => id === active.id);
-      if (earlier === undefined) await activeFault(this.#call, [active]).heal();
-      else if (!isDeepStrictEqual(earlier.fault, active.fault)) await this.#call("/api/faults", earlier.fault);
-    }
+  /** Ends the test's own faults, and suspends the inherited ones that it has replaced or that could block a restore. */
+  async #endFaults(test: RunningTest): Promise<void> {
+    const { inherited = [], suspended = [] } = test;
+    const active = inherited.length === 0 ? [] : await this.#faults();
+    const ending = active.filter(
+      (each) => !exemptKinds.includes(each.fault.kind) || !inherited.some((other) => isDeepStrictEqual(other, each)),
+    );
+    test.suspended = inherited.filter((each) => suspended.includes(each) || ending.some(({ id }) => id === each.id));
+    await (ending.length === active.length ? this.#data.reset("keep") : activeFault(this.#call, ending).heal());
+  }
+
+  /** Injects a fault for the rest of its duration, which the cluster requires to cover the ramps. */
+  async #injectAgain({ fault, until }: FaultsReply["faults"][number]): Promise<void> {
+    if (until === null) return void (await this.#call("/api/faults", fault));
+    const restMs = Math.ceil(until - Date.now());
+    const { rampUpMs = 0, rampDownMs = 0 } = fault as { kind: string; rampUpMs?: number; rampDownMs?: number };
+    if (restMs > 0) await this.#call("/api/faults", { ...fault, forMs: Math.max(restMs, rampUpMs + rampDownMs) });
   }
 
   async #faults(): Promise<FaultsReply["faults"]> {

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Undoes what a test or a class has done. Fault search has no snapshots, so there only new tables are deleted. */
 final class Isolation {
@@ -16,6 +17,9 @@ final class Isolation {
   static final String EXEMPT_HEADER = "x-azimuth-no-faults";
 
   private static final Duration DELETE_TIMEOUT = Duration.ofMinutes(1);
+
+  /** The kinds that never affect a restore, so they stay and keep their count. "responses" is listed as "answers". */
+  private static final List<String> EXEMPT_KINDS = List.of("answers", "endpoint");
 
   private Isolation() {}
 
@@ -31,33 +35,53 @@ final class Isolation {
     Map<String, ?> snapshot = Map.of("name", cluster.post("/api/snapshots", Map.of()).get("name"));
     Map<String, JsonObject> inherited = faultsById(cluster);
     return () -> {
-      endFaultsExcept(cluster, inherited);
+      List<JsonObject> suspended = endFaults(cluster, inherited);
       cluster.post("/api/snapshots/restore", snapshot);
       cluster.post("/api/snapshots/delete", snapshot);
+      suspended.forEach(listed -> injectAgain(cluster, listed));
     };
   }
 
-  /** Ends a test's own faults. One that has the ID of an inherited fault is replaced by that fault. */
-  private static void endFaultsExcept(Cluster cluster, Map<String, JsonObject> inherited) {
-    if (inherited.isEmpty()) {
-      cluster.post("/api/reset", Map.of("tables", "keep"));
-      return;
-    }
-    faultsById(cluster).forEach((id, active) -> {
-      JsonObject earlier = inherited.get(id);
-      if (earlier == null) {
-        Fault.heal(cluster, id);
-      } else if (!earlier.equals(active)) {
-        cluster.post("/api/faults", earlier.asMap());
+  /** Ends a test's own faults. Ends and returns the inherited ones that it replaced or that block a restore. */
+  private static List<JsonObject> endFaults(Cluster cluster, Map<String, JsonObject> inherited) {
+    Map<String, JsonObject> active = faultsById(cluster);
+    List<String> ending = new ArrayList<>();
+    active.forEach((id, listed) -> {
+      String kind = listed.getAsJsonObject("fault").get("kind").getAsString();
+      if (!EXEMPT_KINDS.contains(kind) || !listed.equals(inherited.get(id))) {
+        ending.add(id);
       }
     });
+    if (ending.size() == active.size()) {
+      cluster.post("/api/reset", Map.of("tables", "keep"));
+    } else {
+      ending.forEach(id -> Fault.heal(cluster, id));
+    }
+    return ending.stream().filter(inherited::containsKey).map(inherited::get).toList();
+  }
+
+  /** Injects a fault for the rest of its duration, which the cluster requires to cover the ramps. */
+  private static void injectAgain(Cluster cluster, JsonObject listed) {
+    JsonObject fault = listed.getAsJsonObject("fault");
+    if (!listed.get("until").isJsonNull()) {
+      long restMs = listed.get("until").getAsLong() - System.currentTimeMillis();
+      if (restMs <= 0) {
+        return;
+      }
+      long rampsMs = Stream.of("rampUpMs", "rampDownMs")
+        .filter(fault::has)
+        .mapToLong(name -> fault.get(name).getAsLong())
+        .sum();
+      fault.addProperty("forMs", Math.max(restMs, rampsMs));
+    }
+    cluster.post("/api/faults", fault.asMap());
   }
 
   private static Map<String, JsonObject> faultsById(Cluster cluster) {
     Map<String, JsonObject> faults = new LinkedHashMap<>();
     for (JsonElement each : cluster.get("/api/faults").getAsJsonArray("faults")) {
       JsonObject active = each.getAsJsonObject();
-      faults.put(active.get("id").getAsString(), active.getAsJsonObject("fault"));
+      faults.put(active.get("id").getAsString(), active);
     }
     return faults;
   }

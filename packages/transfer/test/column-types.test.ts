@@ -67,7 +67,7 @@ test("cells that differ only in final zeros are rejected until their column has 
     ["10", "10.00"],
     ["10.00", "10"],
   ]) {
-    assert.match((await read({ A: prices })).notes.join(), /so 10\.00 in row \d becomes 10;/);
+    assert.match(String((await read({ A: prices })).notes), /so 10\.00 in row \d becomes 10;/);
   }
   await assert.rejects(read({ A: ["2,50", "2,5"] }), /2,5 can be the same number as 2,50 in row 2/);
   assert.deepEqual(await read({ A }, { types: new Map([["A", "N"]]) }), {

@@ -133,7 +133,7 @@ function dataMountsOf(request: OverrideRequest, service: UserService): readonly 
   // Outside a store's data directory, another running service may fill the volume or need its socket.
   const needed = isStoring
     ? allMountsOf(active).filter(
-        ({ owner, target }) => owner !== service || /^\/etc\//.test(target) || startupFolder.test(target),
+        ({ owner, target }) => owner !== service || target.startsWith("/etc/") || startupFolder.test(target),
       )
     : allMountsOf([...project.services.values()]).filter(
         ({ target, hasSubpath }) =>
@@ -161,9 +161,9 @@ function writableMountsOf(project: Project, service: UserService): readonly Moun
   return mountsOf(project, service).filter(({ modes }) => !modes.includes("ro"));
 }
 
-/** Returns the service's own mounts, and those of `volumes_from` at other targets. `heirs` ends a cycle. */
-function mountsOf(project: Project, service: UserService, heirs: readonly UserService[] = []): readonly Mount[] {
-  if (heirs.includes(service)) return [];
+/** Returns the service's own mounts, and those of `volumes_from` at other targets. `visited` ends a cycle. */
+function mountsOf(project: Project, service: UserService, visited: readonly UserService[] = []): readonly Mount[] {
+  if (visited.includes(service)) return [];
   const inherited = listOf(service.fields["volumes_from"]).flatMap((entry): readonly Mount[] => {
     const [name = "", ...rest] = String(entry).split(":");
     const from = project.services.get(name);
@@ -180,7 +180,7 @@ function mountsOf(project: Project, service: UserService, heirs: readonly UserSe
               hasSubpath: false,
             },
           ]
-        : mountsOf(project, from, [...heirs, service]);
+        : mountsOf(project, from, [...visited, service]);
     return rest.includes("ro") ? mounts.map((mount) => ({ ...mount, modes: ["ro"] })) : mounts;
   });
   const all = [...inherited, ...ownMountsOf(service)];

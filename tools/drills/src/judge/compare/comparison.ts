@@ -53,7 +53,7 @@ export interface ComparedMeasure {
 interface Ranked extends VariantRuns {
   readonly samples: Readonly<Record<RankedName, Sample>>;
   isBelow(name: RankedName, other: Ranked): boolean;
-  /** Returns whether the faults lowered its rate of calls clearly more, so that calls may have waited unseen in its client. */
+  /** Returns whether the faults lowered its rate of calls clearly more, so that calls may have waited unseen. */
   beganFewerCalls(other: VariantRuns): boolean;
 }
 
@@ -190,7 +190,7 @@ function describeTie(all: readonly Ranked[]): string {
 function describePair(one: Ranked, other: Ranked): string {
   const losses = advantagesOf(other, one);
   const fewer = one.beganFewerCalls(other)
-    ? " Its rate of calls fell more, so some may have waited unseen in its client. To measure that, drill it as a service."
+    ? " Its rate of calls fell more, so some may have waited unseen in its client. To see that, drill it as a service."
     : one.isBelow("completedCalls", other)
       ? " It completed fewer calls."
       : "";

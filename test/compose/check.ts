@@ -85,7 +85,9 @@ async function check(): Promise<void> {
   shellLines = await credentialLines();
   if (earlierLines === undefined) createTable();
   else {
-    assert.equal(shellLines, earlierLines, "the cluster keeps its access key");
+    const [now, before] = [shellLines, earlierLines].map((lines) => lines.match(/^export AWS_\w*ACCESS_KEY\w*=.+/gm));
+    assert.equal(now?.length, 2);
+    assert.deepEqual(now, before, "the cluster keeps its access key");
     assert.match(aws("get-item", "--table-name", table, "--consistent-read", "--key", key), /"N": "683"/);
     assert.match(compose("run", "--rm", "-T", "azimuth", "status"), /az-3 +router-3 +running/);
   }

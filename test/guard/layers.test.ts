@@ -4,6 +4,7 @@ import { readFileSync, statSync } from "node:fs";
 import { createServer as createHttp2Server } from "node:http2";
 import { createServer } from "node:net";
 import { test, type TestContext } from "node:test";
+import { fileURLToPath } from "node:url";
 import type { GuardSpec } from "@azimuth/harness/guard/guard.ts";
 import { listFromLsof, listFromProc } from "@azimuth/harness/guard/real-connection-table.ts";
 import { openGuard } from "@azimuth/harness/guard/real-guard.ts";
@@ -105,6 +106,62 @@ testInNamespace("the guard's layers keep programs away from AWS", import.meta.fi
     assert.equal(await run(`node get.cjs ${mock.other}`), "200");
   });
 
+  test("the Node hook refuses a connection that was opened before it, or while AWS was allowed", async (context) => {
+    const hook = JSON.stringify(fileURLToPath(import.meta.resolve("@azimuth/harness/hooks/node/guard.cjs")));
+    for (const isHooked of [false, true]) {
+      const { mock, guard } = await guarded(context);
+      const allowing = await guarded(context, { allowAws: true });
+      const script = `const agent = new http.Agent({ keepAlive: true });
+        const get = (url) => new Promise((resolve) => {
+          http.get(url, { agent }, (reply) => resolve(reply.resume().statusCode))
+            .on("error", ({ code }) => resolve(code));
+        });
+        const fetched = (url) =>
+          fetch(url).then((reply) => reply.text().then(() => reply.status), ({ cause }) => cause.code);
+        async function callAll(path) {
+          for (const url of ["${mock.aws}", "${mock.other}"]) {
+            console.log(await get(url + path), await fetched(url + path));
+          }
+          await timers.promises.setTimeout(50);
+        }
+        callAll("/before").then(() => {
+          require(${hook}).guardProcess(${JSON.stringify(guard.environment["AZIMUTH_GUARD"])});
+          return callAll("/after");
+        });`;
+      const environment = isHooked ? allowing.guard.environment : process.env;
+      const { output } = await startRealProgram({ command: ["node", "-e", script], folder: "/", environment }).exit;
+      assert.deepEqual(output.trim().split("\n"), [
+        "200 200",
+        "200 200",
+        `${refusedInNode} ${refusedInNode}`,
+        "200 200",
+      ]);
+      assert.deepEqual(mock.seen, [...Array(4).fill("GET /before"), ...Array(2).fill("GET /after")]);
+      assert.deepEqual(guard.takeEvents().refusedHosts, [awsHost]);
+    }
+  });
+
+  test("the Node hook refuses an earlier TLS connection, also through a tunnel", async (context) => {
+    const hook = JSON.stringify(fileURLToPath(import.meta.resolve("@azimuth/harness/hooks/node/guard.cjs")));
+    const { guard } = await guarded(context);
+    // A pre-shared key needs no certificate.
+    const script = `const [psk, shared] = [Buffer.alloc(16), { ciphers: "PSK+HIGH", maxVersion: "TLSv1.2" }];
+      const server = tls.createServer({ ...shared, pskCallback: () => psk }, (socket) => socket.pipe(process.stdout));
+      server.listen(0, "127.0.0.1", async () => {
+        const { port } = server.address();
+        const client = { ...shared, pskCallback: () => ({ psk, identity: "a" }), checkServerIdentity() {} };
+        const tunnel = { socket: net.connect(port, "127.0.0.1"), servername: "${awsHost}" };
+        const sockets = [{ host: "${awsHost}", port }, tunnel]
+          .map((options) => tls.connect({ ...client, ...options }));
+        await Promise.all(sockets.map((socket) => events.once(socket, "secureConnect")));
+        require(${hook}).guardProcess(${JSON.stringify(guard.environment["AZIMUTH_GUARD"])});
+        for (const socket of sockets) socket.on("error", ({ code }) => console.log(code)).end("arrived");
+        server.close();
+      });`;
+    const { exit } = startRealProgram({ command: ["node", "-e", script], folder: "/", environment: process.env });
+    assert.equal((await exit).output.trim(), `${refusedInNode}\n${refusedInNode}`);
+  });
+
   test("a mock that takes over a socket's handle, as nock does, is not refused", async (context) => {
     const { mock, guard, run } = await guarded(context);
     const output = await run([
@@ -185,7 +242,7 @@ u.urlopen("${mock.aws}")`,
   test("both hooks report a closed port", python, async (context) => {
     const { guard, run } = await guarded(context);
     await run("node get.cjs http://localhost:8000; python3 get.py http://localhost:8001");
-    assert.deepEqual(guard.takeEvents(), { refusedHosts: [], closedPorts: [8000, 8001] });
+    assert.deepEqual(guard.takeEvents(), { refusedHosts: [], closedPorts: [8000, 8001], nonEmulators: [] });
   });
 
   test("the proxy refuses AWS whatever NO_PROXY says, and passes on other hosts", curl, async (context) => {

@@ -124,4 +124,4 @@ function checkHttp2() {
   sample.destroy();
 }
 
-module.exports = { checkOutside };
+module.exports = { checkOutside, checkWritesOf };

@@ -1,11 +1,12 @@
 // Refuses connections to AWS, and records connections to closed loopback ports. node:http, node:http2, node:tls and
 // fetch all connect through net.Socket. Mocks such as nock respond before that, so their requests are not refused.
+// A connection that was opened while AWS was not refused is ended at its next write.
 // @ts-check
 "use strict";
 const { errorMonitor } = require("node:events");
 const { isIP, Socket } = require("node:net");
 const { isLoopbackHost, isRefusedHost, plainHost, refusalMessage } = require("./aws-hosts.cjs");
-const { checkOutside } = require("./outside-hosts.cjs");
+const { checkOutside, checkWritesOf } = require("./outside-hosts.cjs");
 const { recordEvent } = require("./settings.cjs");
 
 /** @typedef {import("./settings.cjs").HookSettings} HookSettings */
@@ -16,9 +17,16 @@ const requestLineBytesMax = 300;
 
 /** @param {() => HookSettings} currentSettings */
 function guardSockets(currentSettings) {
+  /** @type {WeakSet<object>} */
+  const checked = new WeakSet();
+  checkWritesOf(Socket.prototype, (socket) => {
+    const host = checked.has(socket) || checked.has(socket._parent) ? undefined : connectedHost(socket);
+    return host ? () => maybeRefuse(currentSettings(), host) : undefined;
+  });
   const { connect } = Socket.prototype;
   Socket.prototype.connect = function (/** @type {unknown[]} */ ...words) {
     const settings = currentSettings();
+    if (!settings.allowAws) checked.add(this);
     const [options, callback] = Array.isArray(words[0]) ? words[0] : words;
     const { host, port } = destinationOf(options, callback);
     if (options?.lookup && !isIP(host) && refuses(settings, host)) {
@@ -38,6 +46,24 @@ function guardSockets(currentSettings) {
     checkFirstWrite(settings, this);
     return this;
   };
+}
+
+/**
+ * Returns the name to which a client's socket has connected, directly or with TLS through a proxy's tunnel.
+ * @param {any} socket
+ * @returns {string | undefined}
+ */
+function connectedHost(socket) {
+  if (socket.server || isTakenOver(socket._handle)) return undefined;
+  return socket._host || (socket._parent && (socket.servername || socket._parent._host)) || undefined;
+}
+
+/**
+ * Tells whether a socket's handle has a `connect` of its own, as under a mock (see `refuseAtHandle`).
+ * @param {object | null | undefined} handle
+ */
+function isTakenOver(handle) {
+  return Object.prototype.hasOwnProperty.call(handle ?? {}, "connect");
 }
 
 /**
@@ -73,7 +99,7 @@ function lookUpLoopback(_host, { all }, callback) {
  */
 function refuseAtHandle(settings, socket, host) {
   const handle = Reflect.get(socket, "_handle");
-  if (!handle || Object.prototype.hasOwnProperty.call(handle, "connect")) return socket;
+  if (!handle || isTakenOver(handle)) return socket;
   handle.connect = () => void nextTick(() => socket.destroy(maybeRefuse(settings, host)));
   return socket;
 }

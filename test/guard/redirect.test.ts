@@ -95,6 +95,23 @@ testInNamespace("--redirect", import.meta.filename, () => {
     );
   });
 
+  test("a failed run names the redirected endpoints at which no emulator answered", (t) => {
+    const files = {
+      "main.mjs": `import { createServer } from "node:http";
+        import { clientOf, names, start } from "./emulators.mjs";
+        createServer((request, response) => response.writeHead(500).end()).listen(8002);
+        createServer((request, response) => response.end("{}")).listen(8003);
+        await names((await start(8000)).client);
+        for (const port of [8001, 8002, 8003]) await names(clientOf("http://localhost:" + port));
+        process.exit(Number(process.argv[2]));`,
+    };
+    assert.match(
+      azimuth(t, files, "run --redirect --in-memory -- node main.mjs 1", 1).replaceAll(/\s+/g, " "),
+      /--redirect sent the calls for localhost:8001, localhost:8002(,| and) localhost:8003 to the cluster/,
+    );
+    assert.doesNotMatch(azimuth(t, files, "run --redirect --in-memory -- node main.mjs 0"), /--redirect sent/);
+  });
+
   test("a search injects its faults into redirected calls, and finds their lines", (t) => {
     assert.match(
       azimuth(t, counter, "explore --redirect --reject-get --jobs 1 --faults lost-response -- node main.mjs", 3),

@@ -30,8 +30,8 @@ function readSettings(folder) {
 
 /**
  * @param {string} folder
- * @param {"refused" | "outside" | "closed" | "hooked"} kind
- * @param {string | number} value a refused host, a closed port, or both ports of a socket that the hook checks
+ * @param {"refused" | "outside" | "closed" | "hooked" | "non-emulator"} kind
+ * @param {string | number} value a host, a closed port, or both ports of a socket that the hook checks
  */
 function recordEvent(folder, kind, value) {
   try {

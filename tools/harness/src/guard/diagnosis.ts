@@ -41,7 +41,7 @@ const probes = new Set(["DescribeTable", "DeleteTable"]);
 /** Returns the messages for the user. Refused hosts and the absence of calls are reported after a success too. */
 export function diagnose(evidence: Evidence): string[] {
   const { hasFailed, events, calls, tableFlags = "--tables FILE" } = evidence;
-  const { refusedHosts, closedPorts } = events;
+  const { refusedHosts, closedPorts, nonEmulators = [] } = events;
   const messages = refusedHosts.length > 0 ? [refusalText(refusedHosts)] : [];
   const isExplained = evidence.hasFailedStart
     ? evidence.noRequestText === undefined
@@ -53,6 +53,7 @@ export function diagnose(evidence: Evidence): string[] {
   if (!hasFailed) return messages;
   messages.push(...leniencyAdvice(calls ?? []));
   if (closedPorts.length > 0) messages.push(closedPortText(closedPorts));
+  if (evidence.redirect === true && nonEmulators.length > 0) messages.push(nonEmulatorText(nonEmulators));
   if (calls?.some(({ error }) => keyErrors.has(error ?? ""))) {
     messages.push(
       "The cluster rejected requests that were not signed with one of its keys. " +
@@ -150,6 +151,14 @@ function closedPortText(ports: readonly number[]): string {
   return (
     `The program tried to connect to the local ${noun} ${namesText(ports)}, where nothing listened. ` +
     `If it expects DynamoDB there, add --port ${value}.`
+  );
+}
+
+function nonEmulatorText(endpoints: readonly string[]): string {
+  return (
+    `--redirect sent the calls for ${namesText(endpoints)} to the cluster, although no emulator answered there. ` +
+    "If a test expects a refused connection or the response of its own stub server, leave that test out, or " +
+    "replace `redirect` with `port` in azimuth.yaml or on the command line."
   );
 }
 

@@ -59,6 +59,8 @@ export interface GuardEvents {
   readonly refusedHosts: readonly string[];
   /** The loopback ports to which a Node or Python process tried to connect while nothing listened there. */
   readonly closedPorts: readonly number[];
+  /** The redirected endpoints, as `host:port`, at which nothing answered as an emulator does. */
+  readonly nonEmulators?: readonly string[];
 }
 
 /** The content of settings.json, which the hooks read from the folder in AZIMUTH_GUARD. */

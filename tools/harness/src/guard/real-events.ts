@@ -13,7 +13,11 @@ export function eventReader(folder: string): () => GuardEvents {
   const readLines = lineReader(join(folder, "events"));
   return () => {
     const lines = readLines();
-    return { refusedHosts: valuesOf(lines, "refused"), closedPorts: valuesOf(lines, "closed").map(Number) };
+    return {
+      refusedHosts: valuesOf(lines, "refused"),
+      closedPorts: valuesOf(lines, "closed").map(Number),
+      nonEmulators: valuesOf(lines, "non-emulator"),
+    };
   };
 }
 

@@ -27,6 +27,7 @@ export class RealEmulator implements Emulator {
   #pausedUntil = 0;
   /** Whether the emulator has described the marker without its deletion protection, as one that lacks it does. */
   ignoresProtection = false;
+  #hasDescribedMarker = false;
 
   /** Takes the headers of a request of the program. Emulators choose the data by its key, and verify no signature. */
   constructor(endpoint: URL, headers: IncomingHttpHeaders) {
@@ -34,6 +35,11 @@ export class RealEmulator implements Emulator {
     this.#signature = Object.fromEntries(
       Object.entries(headers).filter(([name]) => ["authorization", "x-amz-date", "date"].includes(name)),
     );
+  }
+
+  /** Whether an emulator answered at the last check. A stub server may accept the marker without describing it. */
+  get isPresent(): boolean {
+    return this.#isMarked && this.#hasDescribedMarker;
   }
 
   async hasEnded(): Promise<boolean> {
@@ -72,6 +78,7 @@ export class RealEmulator implements Emulator {
           (reply) => {
             const isDescription = response.statusCode === 200 && operation === "CreateTable";
             if (isDescription) this.ignoresProtection = !reply.includes("DeletionProtectionEnabled");
+            if (isDescription) this.#hasDescribedMarker = reply.includes(this.#marker.TableName);
             if (response.statusCode === 200) resolve("success");
             else resolve(reply.includes("ResourceNotFoundException") ? "no-table" : "unknown");
           },

@@ -2,6 +2,7 @@
 // the guard's hooks. Those for Go and the JVM must be compiled, so they are added only if the commands may need them.
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { recordEvent } from "../../hooks/node/settings.cjs";
 import { redirectPatch } from "../compiled/go-sources.ts";
 import { overlayGo } from "../compiled/real-go-overlay.ts";
 import { jvmSigns, loadJavaAgent } from "../compiled/real-java-agent.ts";
@@ -54,7 +55,7 @@ export async function openRedirect(spec: GuardSpec, folder: string): Promise<Red
       warnings.push(`--redirect does not apply to ${name}, because ${(error as Error).message}.`);
     }
   }
-  const listener = await startRedirector(target);
+  const listener = await startRedirector(target, (host) => recordEvent(folder, "non-emulator", host));
   const direct = [target, ...(target.regions ?? [])].map(({ endpoint }) => new URL(endpoint));
   if (spec.port !== undefined) direct.push(new URL(`http://localhost:${spec.port}`));
   return { listener, variables: redirectVariables(listener.port, direct), toolVariables, warnings };

@@ -18,10 +18,15 @@ import { RealEmulator } from "./real-emulator.ts";
 /** Twice the size that the cluster accepts, so that the cluster is the one that rejects a large request. */
 const bodyBytesMax = 32 << 20;
 
-export async function startRedirector(target: ApplicationTarget): Promise<Listener> {
+/** Calls `onNonEmulator` once for each `host:port` whose call it passes on while no emulator answers there. */
+export async function startRedirector(
+  target: ApplicationTarget,
+  onNonEmulator: (host: string) => void,
+): Promise<Listener> {
   const cluster = new ClusterClient(target);
   const tables = new EmulatorTables((name) => cluster.database.deleteTable(name));
   const emulatorByHost = new Map<string, RealEmulator>();
+  const reported = new Set<RealEmulator>();
 
   async function serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const { headers } = request;
@@ -33,6 +38,10 @@ export async function startRedirector(target: ApplicationTarget): Promise<Listen
     emulatorByHost.set(endpoint.host, emulator);
     const operation = String(headers["x-amz-target"]).replace(/^.*\./, "");
     const translation = await tables.translate(emulator, operation, parseObject(given));
+    if (!emulator.isPresent && !reported.has(emulator)) {
+      reported.add(emulator);
+      onNonEmulator(endpoint.host);
+    }
     const body = translation.request === undefined ? given : Buffer.from(JSON.stringify(translation.request));
     await relay(await cluster.send(headers, body, abandoned.signal), response, translation.response);
   }

@@ -638,3 +638,27 @@ test("a worker excuses neither a list whose own call has failed, nor one that di
     "error: 10 wrong",
   ]);
 });
+
+test("an item is compared beyond 150 paths, and one that is too deep or too wide makes the check partial", () => {
+  const membersOf = (length: number, value: unknown) =>
+    Object.fromEntries(Array.from({ length }, (_, at) => [`member${at}`, value]));
+  const nested = (depth: number): unknown => (depth === 0 ? 1 : { in: nested(depth - 1) });
+  const judge = (contentOf: (step: Step) => object) => {
+    const { found, checks } = judgeScript((step) => {
+      if (isHit(step)) step.get({ fate: "failed" });
+      step.put("Orders", { id: step.id, ...contentOf(step) });
+      step.respond(201, { id: step.id });
+    });
+    return [found, checks.find(({ subject }) => subject === "items")?.isPartial];
+  };
+  assert.deepEqual(
+    judge((step) => ({ ...membersOf(10, membersOf(20, 1)), totals: { count: isHit(step) ? 2 : 1 } })),
+    [["error: 6 changed"], undefined],
+  );
+  for (const content of [{ deep: nested(9) }, membersOf(50, 1)]) {
+    assert.deepEqual(
+      judge(() => content),
+      [[], true],
+    );
+  }
+});

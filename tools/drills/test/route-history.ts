@@ -1,5 +1,6 @@
 // Builds the history of a service from a script of its requests, for the checks of responses and items. There are 300
 // requests, ten a second and to three instances in turn. A fault lasts from the 60th to the 120th.
+import type { Item } from "@azimuth/harness/data/item.ts";
 import type { RequestRecord } from "@azimuth/operator/request-record.ts";
 import type { InstancePeriod, UserRequest, VerifyingRead } from "@azimuth/zonal-service/evidence.ts";
 import { OperationRecorder } from "@azimuth/zonal-service/traffic/operations.ts";
@@ -10,7 +11,9 @@ import type { TableDescription } from "../src/evidence/traffic/table-definitions
 import { checkRoutes } from "../src/judge/check-routes.ts";
 import { lostThenRepeated, request, start } from "./fixtures.ts";
 
-type Plain = Readonly<Record<string, string | number | readonly string[]>>;
+interface Plain {
+  readonly [name: string]: string | number | readonly string[] | Plain;
+}
 interface CallOptions {
   /** Milliseconds after the request's arrival; it is acknowledged after 10. */
   readonly after?: number;
@@ -84,20 +87,7 @@ export function judgeScript(script: (step: Step) => void, options: Options = {})
       return at;
     };
     const write = (table: string, key: string, item: Plain | null, own?: CallOptions): void => {
-      const [Key, Item] = [
-        { id: { S: key } },
-        item &&
-          Object.fromEntries(
-            Object.entries(item).map(([name, value]) => [
-              name,
-              typeof value === "object"
-                ? { L: value.map((S) => ({ S })) }
-                : typeof value === "number"
-                  ? { N: `${value}` }
-                  : { S: value },
-            ]),
-          ),
-      ];
+      const [Key, Item] = [{ id: { S: key } }, item && attributesOf(item)];
       const at = Item === null ? call("DeleteItem", table, { Key }, own) : call("PutItem", table, { Item }, own);
       changes.push({
         table,
@@ -210,4 +200,13 @@ export function judgeScript(script: (step: Step) => void, options: Options = {})
     unchecked: result.checks.flatMap((each) => each.unchecked).join("; "),
     found: result.findings.map(({ level, type, count }) => `${level}: ${count} ${type}`),
   };
+}
+
+function attributesOf(item: Plain): Item {
+  const attributeOf = (value: Plain[string]): Item[string] => {
+    if (typeof value === "string") return { S: value };
+    if (typeof value === "number") return { N: `${value}` };
+    return Array.isArray(value) ? { L: value.map(attributeOf) } : { M: attributesOf(value as Plain) };
+  };
+  return Object.fromEntries(Object.entries(item).map(([name, value]) => [name, attributeOf(value)]));
 }

@@ -11,7 +11,7 @@ import type { ApplicationResult } from "../evidence/history.ts";
 import type { LoggedFault } from "../evidence/logged-fault.ts";
 import type { Call } from "../evidence/traffic/calls.ts";
 import { endsWithWrongChecksum, wrongChecksumText } from "../evidence/traffic/wrong-checksums.ts";
-import type { CallStats } from "../measure/calls/call-stats.ts";
+import { computeCallStats, type CallStats } from "../measure/calls/call-stats.ts";
 import { outageText } from "../measure/calls/outages.ts";
 import type { TrafficLoss } from "../measure/calls/traffic-loss.ts";
 import type { UnseenFailures } from "../measure/calls/unseen-failures.ts";
@@ -154,14 +154,15 @@ function checkOutage(msMax: number, evidence: Evidence): AssertionResult {
   const { stats, calls, times, unrecorded } = evidence;
   const name = `no table is unavailable for more than ${durationText(msMax)}`;
   const {
-    trafficLosses: [loss],
     outages: [longest],
     doubtfulOutage,
   } = stats;
-  if (loss !== undefined) return failed(name, lossText(loss, times));
+  const loss = gravestLossOf(stats);
+  if (loss !== undefined && !loss.isUnexplained) return failed(name, lossText(loss, times));
   if (calls.every(({ tables }) => tables.length === 0)) return untested(name, "no call named a table");
   const ms = longest?.ms ?? 0;
   if (ms > msMax) return failed(name, longest?.operations ? outageText(longest) : durationText(ms));
+  if (loss !== undefined) return untested(name, unexplainedLossText(loss, times));
   const { hasHiddenLoss = false, silenceMs = 0 } = unrecorded ?? {};
   if (hasHiddenLoss) return untested(name, hiddenLoss);
   if (silenceMs > msMax) {
@@ -179,6 +180,16 @@ function checkOutage(msMax: number, evidence: Evidence): AssertionResult {
   return doubtfulOutage !== undefined && doubtfulOutage.ms > msMax
     ? untested(name, `the calls were too few to tell whether ${outageText(doubtfulOutage)}`)
     : resultOf(name, true, `${durationText(ms)}${failures}`, countExposed(ofTables, "call", evidence));
+}
+
+function gravestLossOf({ trafficLosses }: CallStats): TrafficLoss | undefined {
+  return trafficLosses.find(({ isUnexplained }) => !isUnexplained) ?? trafficLosses[0];
+}
+
+/** Describes a loss of traffic that no fault explains, with the remedy. */
+export function unexplainedLossText(loss: TrafficLoss, times: DrillTimes): string {
+  const remedy = "give the program enough work for the whole drill, or let it exit with 0 and add --may-exit";
+  return `${lossText(loss, times)}, which no fault explains; ${remedy}`;
 }
 
 /** Checks how the application exited. With `mayExit` it is a job that may finish during the drill. */
@@ -216,12 +227,14 @@ function relativeTimeText(at: number, { faultsBegan }: DrillTimes): string {
 function checkRecovery(msMax: number, evidence: Evidence): AssertionResult {
   const { stats, times, hasFaults, lastOutsideFault: last, unrecorded } = evidence;
   const name = `calls recover within ${durationText(msMax)} of the last fault`;
-  const {
-    trafficLosses: [loss],
-    recoveryMs,
-    after,
-  } = stats;
+  const { recoveryMs, after } = stats;
+  const loss = gravestLossOf(stats);
   if (!hasFaults) return untested(name, "there was no fault to recover from");
+  if (loss?.isUnexplained) {
+    // The calls that did come may have recovered too late.
+    const otherwise = checkRecovery(msMax, { ...evidence, stats: computeCallStats(evidence.calls, times, [], false) });
+    return otherwise.result === "failed" ? otherwise : untested(name, unexplainedLossText(loss, times));
+  }
   if (loss !== undefined) return failed(name, lossText(loss, times));
   if (unrecorded?.hasHiddenLoss === true) return untested(name, hiddenLoss);
   if (recoveryMs !== null && recoveryMs <= msMax && stats.doubtfulLoss !== undefined) {

@@ -10,6 +10,7 @@ import type { Silence } from "../evidence/traffic/segments.ts";
 import { recordsOfUnanswered } from "../evidence/traffic/unanswered-calls.ts";
 import { computeCallStats } from "../measure/calls/call-stats.ts";
 import { findRouterPauses } from "../measure/calls/paused-routers.ts";
+import { markUnexplainedLosses } from "../measure/calls/unexplained-losses.ts";
 import { findUnseenFailures } from "../measure/calls/unseen-failures.ts";
 import {
   findEndpointOutages,
@@ -33,6 +34,7 @@ export function measureCalls(run: History, tolerate: Tolerate) {
   const regionOutages = findRegionOutages(run.faults, layout);
   const pooled = applicationCalls(run, records, tolerate);
   const decided = pooled.filter((call) => !isUndecided(call, lost, run.faults));
+  const undecided = pooled.filter((call) => isUndecided(call, lost, run.faults));
   const unanswered = applicationCalls(run, recordsOfUnanswered(run.unanswered ?? [], records), tolerate);
   const calls = regional?.distinguish(decided) ?? [...decided, ...unanswered].sort((one, two) => one.began - two.began);
   const endpointOutages = findEndpointOutages(run.faults, decided);
@@ -70,10 +72,13 @@ export function measureCalls(run: History, tolerate: Tolerate) {
       relayed: run.service?.calls,
       countsItself,
     }),
-    undecided: pooled.length - decided.length,
+    undecided: undecided.length,
     wasEndpointDown: endpointOutages.length > 0 && unanswered.length === 0,
   };
-  const stats = unrecorded.hasHiddenLoss ? { ...measured, trafficLosses: [] } : measured;
+  const blind = [...unserved, ...regionOutages, ...lost, ...pauses, ...undecided];
+  const losses = unrecorded.hasHiddenLoss ? [] : measured.trafficLosses;
+  const trafficLosses = markUnexplainedLosses(losses, { calls, times, faults: run.faults, routers, unrecorded: blind });
+  const stats = { ...measured, trafficLosses };
   const resilience = measureResilience(calls, times, stats, routerFaultsOf(run, routers));
   const witnesses = {
     relayed: run.service?.calls ?? [],

@@ -24,7 +24,7 @@ export function describeOpenChecks(verdicts: readonly DrillVerdict[]): readonly 
   const unconfirmed = users
     .flatMap(({ checks }) => checks)
     .filter(({ subject, unchecked }) => subject === "overwritten values" && unchecked.length > 0);
-  const partial = users.flatMap(({ checks }) => checks).flatMap(({ route, isPartial }) => (isPartial ? route : []));
+  const partial = users.flatMap(({ checks }) => checks).filter(({ isPartial }) => isPartial);
   const changed = verdicts
     .flatMap(({ tolerances = [] }) => tolerances)
     .flatMap(({ name, subjects }) => (name === "lasting-change" ? subjects : []));
@@ -41,7 +41,12 @@ export function describeOpenChecks(verdicts: readonly DrillVerdict[]): readonly 
       unconfirmed.map(({ route }) => route),
       (names) => `Not every instance was seen to show the last write of ${names}.`,
     ),
-    ...about(partial, (names) => `Only some members of the responses of ${names} were compared.`),
+    ...[...Map.groupBy(partial, ({ subject }) => subject)].flatMap(([subject, own]) =>
+      about(
+        own.map(({ route }) => route),
+        (names) => `Only some members of the ${subject} of ${names} were compared.`,
+      ),
+    ),
     ...about(changed, (names) => `A value changed during a fault and stayed so, for an unknown reason: ${names}.`),
     ...about(
       unknown.map(({ name }) => name),

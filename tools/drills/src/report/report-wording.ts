@@ -4,7 +4,7 @@ import { unenforcedMessage } from "@azimuth/operator/capacity-messages.ts";
 import { examinedText, oneRun } from "@azimuth/runs/measures/checked-assertion.ts";
 import { measuredText } from "@azimuth/runs/measures/measure-record.ts";
 import type { AssertionResult } from "../evidence/assertion-result.ts";
-import { lossText } from "../judge/assertions.ts";
+import { lossText, unexplainedLossText } from "../judge/assertions.ts";
 import type { DrillVerdict, InjectedFault } from "../judge/drill-verdict.ts";
 import { outageText } from "../measure/calls/outages.ts";
 import { aftermathMs } from "../spec/thresholds.ts";
@@ -20,7 +20,13 @@ export function recoveryText(verdict: DrillVerdict): readonly string[] {
 
 function callRecoveryText({ stats, times, faults }: DrillVerdict): readonly string[] {
   const { trafficLosses, recoveryMs, after } = stats;
-  if (trafficLosses.length > 0) return trafficLosses.map((loss) => `Not recovered: ${lossText(loss, times)}.`);
+  if (trafficLosses.length > 0) {
+    return trafficLosses.map((loss) =>
+      loss.isUnexplained
+        ? `The recovery is uncertain: ${unexplainedLossText(loss, times)}.`
+        : `Not recovered: ${lossText(loss, times)}.`,
+    );
+  }
   if (faults.every(({ touched }) => touched === 0)) return [];
   if (recoveryMs === null && faults.some(({ outside }) => outside?.hasEnded === false)) {
     return ["A fault had not ended, so the recovery was not measured."];

@@ -25,6 +25,8 @@ export interface TrafficLoss {
   readonly rateAfter: number;
   /** Present if too few calls are missing to rule out chance. It then shows neither a loss nor a recovery. */
   readonly mayBeChance?: true;
+  /** Present if no fault can have caused it, so that the application may have run out of work. */
+  readonly isUnexplained?: true;
 }
 
 /** `calls` are in the order in which they began. */
@@ -94,7 +96,8 @@ function irregularityOf(calls: readonly Call[], { faultsBegan }: DrillTimes): nu
   return mean > 0 ? Math.min(1, gaps.reduce((sum, gap) => sum + (gap / mean - 1) ** 2, 0) / gaps.length) : 1;
 }
 
-function silenceMsOf(calls: readonly Call[], { began, faultsBegan }: DrillTimes): number {
+/** Returns the length above which a pause between these calls is a silence. */
+export function silenceMsOf(calls: readonly Call[], { began, faultsBegan }: DrillTimes): number {
   const before = calls.filter((call) => call.began < faultsBegan);
   // With a single call before the faults, the application's period is at least as long as that time.
   const pauses =

@@ -38,7 +38,7 @@ interface Doubt {
 
 /** The time around the start of a fault in which a load balancer may still send calls to its router. */
 const beforeMs = 1_000;
-const removalMs = 5_000;
+export const removalMs = 5_000;
 /** The time before a fault in which a client must have sent a call to count as active. */
 const activeMs = 10_000;
 /** The SDKs stop retrying when their retry quota is used up, which this many retries at once can do. */

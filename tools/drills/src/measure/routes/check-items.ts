@@ -227,6 +227,7 @@ function compareRoute(
       ...(isCompared ? unchecked : []),
       ...(waiting === 0 ? [] : [`${reason} ${waiting} of them`]),
     ],
+    ...(norm.isPartial && { isPartial: true }),
     ...(waiting > 0 && { isUnfinished: true }),
     ...(undecided.length > 0 && { undecided }),
   };

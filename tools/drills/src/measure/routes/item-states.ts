@@ -4,7 +4,7 @@ import { timesText } from "@azimuth/foundation/text/words.ts";
 import type { Item } from "@azimuth/harness/data/item.ts";
 import { percentileOf } from "@azimuth/runs/measures/percentile.ts";
 import { serviceNameOf } from "@azimuth/zonal-service/instances/placement.ts";
-import { factsOf, type Facts } from "@azimuth/zonal-service/traffic/facts.ts";
+import { factsOf, isIncomplete, type Facts } from "@azimuth/zonal-service/traffic/facts.ts";
 import { numberOf } from "@azimuth/zonal-service/traffic/json.ts";
 import type { StoredItem, StoredItems } from "../../evidence/service-record.ts";
 import type { RouteFindingType } from "../../spec/ignore-rules.ts";
@@ -56,6 +56,7 @@ interface TableNorm {
   /** The numbers of values by which they were traced. With fewer values, a request has fewer occurrences. */
   readonly valueCounts: ReadonlySet<number>;
   readonly norm: Norm | undefined;
+  readonly isPartial: boolean;
   /** Whether the table is written after the acknowledgement, and how many writes it takes at least. */
   readonly isDeferred: boolean;
   readonly writesMin: number;
@@ -124,6 +125,11 @@ export class RouteNorm {
     return this.#norms.length > 0;
   }
 
+  /** Whether some items are too deep, too long or too wide to be compared whole. */
+  get isPartial(): boolean {
+    return this.#norms.some(({ isPartial }) => isPartial);
+  }
+
   /** Whether the request's writes were done when it was acknowledged. */
   get isImmediate(): boolean {
     return this.#norms.some(({ count, isDeferred }) => count > 0 && !isDeferred);
@@ -145,12 +151,16 @@ function normOf(table: string, steady: readonly ItemState[]): TableNorm {
   const writes = steady.map(({ trace }) => trace.writes.filter((write) => write.table === table && write.isApplied));
   const lags = writes.map((own, position) => (own[0]?.began ?? Infinity) - (steady[position]?.trace.last.ended ?? 0));
   const isOwn = items.length > 0 && states.every((state) => state?.own.length === items.length);
+  const samples = isOwn ? steady.map((state) => factsIn(state, table)) : [];
+  // The members of a wide object share the path "*", so that one that varies hides a change of the others.
+  const isWide = (facts: Facts): boolean => Object.keys(facts).some((path) => path.endsWith(".*"));
   return {
     table,
     count: items.length,
     valueCounts: new Set(steady.map(({ trace }) => trace.values.length)),
     occurrences: states.every((state) => state?.occurrences === occurrences) ? occurrences : undefined,
-    norm: isOwn ? new Norm(steady.map((state) => factsIn(state, table))) : undefined,
+    norm: isOwn ? new Norm(samples) : undefined,
+    isPartial: samples.some((facts) => isWide(facts) || isIncomplete(facts)),
     isDeferred: (percentileOf(lags, 50) as number) > 0,
     workers: [...new Set(writes.flat().flatMap(({ instance }) => instance ?? []))].filter(
       (name) => serviceNameOf(name) !== serviceNameOf(steady[0]?.trace.last.instance ?? ""),
@@ -218,7 +228,7 @@ function factsIn({ trace, stateByTable }: ItemState, table: string): Facts {
     (one, other) => other.length - one.length,
   );
   const options = { now: trace.last.ended, placeholderByValue: new Map(values.map((value) => [value, "{id}"])) };
-  return factsOf((stateByTable.get(table)?.own ?? []).map(plainItem), options);
+  return factsOf((stateByTable.get(table)?.own ?? []).map(plainItem), { ...options, hasAllPaths: true });
 }
 
 function plainItem(item: Item): unknown {

@@ -49,7 +49,7 @@ export interface RouteCheck {
   readonly neededSteadyMs?: number;
   /** Present if a worker was still busy with some of the requests when their items were read. */
   readonly isUnfinished?: true;
-  /** Present if the responses had more members than were compared. */
+  /** Present if the responses or the items had more members than were compared. */
   readonly isPartial?: true;
   /** Present if some requests differ in a way that may be damage. The drill cannot pass. */
   readonly undecided?: readonly Undecided[];

@@ -135,6 +135,60 @@ test("the deletion of seed data is recognized by its call", async () => {
   assert.deepEqual(sent, []);
 });
 
+/** Creates a note for POST /zettel, and passes other requests to `other`. */
+function notesWith(other: StoredModel): StoredModel {
+  return async (request, call, ids) => {
+    if (request.path !== "/zettel") return other(request, call, ids);
+    const id = randomUUID();
+    await call("Put", id);
+    return json({ id });
+  };
+}
+
+const deleteAll: StoredModel = async (_, call, ids) => {
+  await call("Scan", "");
+  for (const id of ids) await call("Delete", id);
+};
+
+test("a step that empties a table is left out, and is not sent if the recording shows that", async () => {
+  const models: readonly StoredModel[] = [
+    deleteAll,
+    async (request, call, ids) => void [await deleteAll(request, call, ids), await call("Put", "seed")],
+    async (_, call) => void (await call("DeleteTable", "")),
+  ];
+  for (const model of models) {
+    const { report, sent } = await recordAndRehearse(notesWith(model), async (send) => [
+      await send("POST /zettel"),
+      await send("POST /neu"),
+    ]);
+    assert.match(report, /replays +POST \/zettel\n +left out +POST \/neu: it deletes data that the journey has not/);
+    assert.ok(sent.every(({ path }) => path !== "/neu"));
+  }
+});
+
+test("a step that empties a table is left out although the table was empty in the recording", async () => {
+  const { report, text } = await recordAndRehearse(notesWith(deleteAll), async (send) => [
+    await send("POST /neu"),
+    await send("POST /zettel"),
+  ]);
+  assert.match(report, /left out +POST \/neu: it deletes data that the journey has not created/);
+  assert.doesNotMatch(text, /POST \/neu/);
+});
+
+test("a step stays if it scans for the user's own item, by an id or with a filter", async () => {
+  for (const hasId of [true, false]) {
+    const { report } = await recordAndRehearse(
+      notesWith(async ({ fields }, call, ids) => {
+        await call("Scan", hasId ? "" : "ann");
+        await call("Delete", fields["id"] ?? [...ids].at(-1)!);
+      }),
+      async (send) =>
+        send("POST /weg", JSON.parse([(await send("POST /zettel")).body, "{}"][hasId ? 0 : 1]!) as object),
+    );
+    assert.match(report, /2 of 2 routes replay/);
+  }
+});
+
 test("each user books a period of their own, with the recorded length", async () => {
   for (const [von, bis] of [
     ["2030-05-01", "2030-05-04"],

@@ -7,15 +7,16 @@ import { CallWatcher } from "../../src/run/record/call-watcher.ts";
 import { Recorder } from "../../src/run/record/recording.ts";
 import { rehearse, success } from "./models.ts";
 
-/** Returns whether the item existed. "Create" is a Put on the condition that it does not. */
+/** Returns whether the item existed. "Create" is a Put on the condition that it does not. A Scan filters by `id`. */
 export type Call = (
-  action: "Get" | "Put" | "Create" | "Update" | "Delete",
+  action: "Get" | "Put" | "Create" | "Update" | "Delete" | "Scan" | "DeleteTable",
   id: string,
   line?: number,
 ) => Promise<boolean>;
 export type StoredModel = (
   request: HttpMessage & { fields: Record<string, string> },
   call: Call,
+  ids: ReadonlySet<string>,
 ) => Promise<Partial<HttpOutcome> | void>;
 type Send = (line: string, fields?: object) => Promise<HttpOutcome>;
 
@@ -32,14 +33,19 @@ function start(model: StoredModel, seeded: readonly string[] = []) {
   );
   const call: Call = async (action, id, line = 1) => {
     const [existed, key, isPut] = [ids.has(id), { id: { S: id } }, action === "Put" || action === "Create"];
+    const isOnTable = action === "Scan" || action === "DeleteTable";
+    const filter = id === "" ? {} : { FilterExpression: "id = :id", ExpressionAttributeValues: { ":id": key.id } };
     await watcher.intercept({
       instance: "a",
-      operation: `${isPut ? "Put" : action}Item`,
+      operation: isOnTable ? action : `${isPut ? "Put" : action}Item`,
       stack: [{ file: "app.js", line }],
       headers: {},
       closing: new Ending(),
-      body: Buffer.from(JSON.stringify({ TableName: "Notes", [isPut ? "Item" : "Key"]: key })),
+      body: Buffer.from(
+        JSON.stringify({ TableName: "Notes", ...(isOnTable ? filter : { [isPut ? "Item" : "Key"]: key }) }),
+      ),
       async pass() {
+        if (isOnTable) return jsonResponse({ Count: ids.size });
         if (action === "Get") return jsonResponse(existed ? { Item: key } : {});
         ids[action === "Delete" ? "delete" : "add"](id);
         return action === "Create" && existed
@@ -51,7 +57,7 @@ function start(model: StoredModel, seeded: readonly string[] = []) {
   };
   const serve = async (message: HttpMessage): Promise<HttpOutcome> => ({
     ...success,
-    ...(await model({ ...message, fields: JSON.parse(message.body ?? "{}") as Record<string, string> }, call)),
+    ...(await model({ ...message, fields: JSON.parse(message.body ?? "{}") as Record<string, string> }, call, ids)),
   });
   return { watcher, serve, call };
 }

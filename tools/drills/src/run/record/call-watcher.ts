@@ -63,8 +63,9 @@ export class CallWatcher {
     const parts = partsOf(operation, request);
     const [access, tables] = [accessOf(operation, parts), [...new Set(parts.flatMap(({ table }) => table ?? []))]];
     if (access === "definition") for (const table of tables) this.#database.forget(table);
-    if ((access !== "read" && access !== "write") || tables.length === 0 || this.isFull) return pass();
-    const [shape, isWrite] = [shapeOf(operation, parts, (table) => table), access === "write"];
+    const isWrite = access === "write" || operation === "DeleteTable";
+    if ((access !== "read" && !isWrite) || tables.length === 0 || this.isFull) return pass();
+    const shape = shapeOf(operation, parts, (table) => table);
     const call: ObservedCall = {
       name: `${operation} on ${tables.join(" and ")}`,
       instance,

@@ -1,6 +1,7 @@
 // Recognizes a step that would take from later users what they need, such as seed data. The rehearsal cannot find that
 // out by trying, because the first attempt succeeds and cannot be undone.
 import { optionOf, withUnderlying, type Binding } from "./bindings.ts";
+import type { ObservedCall } from "./call-watcher.ts";
 import { effectsOf, isNamedBy, roleOf } from "./effects.ts";
 import type { RecordingIndex, Visit } from "./recording-index.ts";
 import { isRedirect } from "./recording.ts";
@@ -32,9 +33,10 @@ export function findDamage(index: RecordingIndex, step: DraftStep, earlier: read
       withUnderlying(own).some((each) => isOwnValue(each, earlier)),
   );
   if (!hasOwnKey && deleted.some(({ item }) => !index.creatorByItem.has(item))) return deletesOthers;
+  if (emptiesTable(step.visit, step.visit.calls)) return deletesOthers;
   if (isOnlyReading(step.visit)) return undefined;
   if (!/(delete|remove|destroy|purge)(?!d\b)/i.test(`${route} ${action}`)) return undefined;
-  const ids = fields.filter((each) => each.place === "path" || (isIdentifierName(each.name) && !isCredential(each)));
+  const ids = idsOf(step.visit);
   const isOwn = bindingsOf(step)
     .filter(({ use }) => ids.some(({ text }) => text.includes(use.text)))
     .flatMap(withUnderlying)
@@ -45,6 +47,33 @@ export function findDamage(index: RecordingIndex, step: DraftStep, earlier: read
   const isShared =
     ids.length > 0 ? !isOwn && !wasAdded : isExistingAccount && /\b(me|user)$|account|profile/.test(route);
   return isShared ? deletesOthers : undefined;
+}
+
+/** Returns a clause if a replay has emptied a table that had nothing to delete in the recording. */
+export function findReplayedDamage({ visit }: DraftStep, replayed: readonly ObservedCall[]): string | undefined {
+  const hasDeleted = effectsOf(visit.calls).some(({ action }) => action === "Delete");
+  return !visit.isRead && !hasDeleted && emptiesTable(visit, replayed) ? deletesOthers : undefined;
+}
+
+/**
+ * Whether a request without an id deletes a table, or deletes what its Scan without a filter has found. It then also
+ * deletes the items of concurrent users, whoever has created the recorded ones.
+ */
+function emptiesTable(visit: Visit, calls: readonly ObservedCall[] = []): boolean {
+  if (idsOf(visit).length > 0) return false;
+  if (visit.calls?.some(({ name }) => name.startsWith("DeleteTable "))) return true;
+  const scans = new Set(visit.calls?.filter(({ values }) => values === "").map(({ name }) => name));
+  return effectsOf(calls).some(
+    (each) =>
+      each.action === "Delete" &&
+      each.outcome === "present" &&
+      scans.has(`Scan on ${each.item?.split(" ")[0]}`) &&
+      !isNamedBy(each, visit),
+  );
+}
+
+function idsOf({ fields }: Visit): Visit["fields"] {
+  return fields.filter((each) => each.place === "path" || (isIdentifierName(each.name) && !isCredential(each)));
 }
 
 /** Whether the calls show that it has only read, like the page that asks a user to confirm a deletion. */

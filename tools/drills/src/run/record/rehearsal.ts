@@ -16,7 +16,7 @@ import { readDrillFile } from "../../spec/file/drill-file.ts";
 import { accessProbesOf, showsAccess, type AccessProbe } from "./access-probes.ts";
 import { optionOf, type Binding } from "./bindings.ts";
 import type { ObservedCall, WatchCalls } from "./call-watcher.ts";
-import { findDamage } from "./damage.ts";
+import { findDamage, findReplayedDamage } from "./damage.ts";
 import { findDifference, isSentIn, itemsCreatedBy, repeatedReads } from "./effects.ts";
 import { drillText } from "./journey-text.ts";
 import { isRedirect } from "./recording.ts";
@@ -211,7 +211,7 @@ export class Rehearsal {
     steps: readonly DraftStep[],
     { last, users = 1, comparesCalls, probe }: PlayOptions,
   ): Promise<Failure | undefined> {
-    const [{ clock, random, send, instances, ending }, { index, sticky }] = [this.#deps, this.#draft];
+    const [{ clock, random, send, instances, ending }, { index, sticky, otherCalls }] = [this.#deps, this.#draft];
     if (steps.length === 0) return undefined;
     const { text, useByVariable, bindingByName } = drillText(index, [steps], head);
     const file = readDrillFile(text);
@@ -238,6 +238,9 @@ export class Rehearsal {
         const failure = this.#judge(step, attempt, bindingByName);
         if (failure !== undefined) return failure;
         const readCalls = () => watched?.(attempt.exchange.outcome.instance) ?? [];
+        const own = readCalls().filter((call) => !otherCalls?.some(({ signature }) => signature === call.signature));
+        const replayedDamage = findReplayedDamage(step, own);
+        if (replayedDamage !== undefined) return { step, reason: replayedDamage, isFinal: true };
         if (readCalls().some(({ isWrite }) => isWrite)) this.#writingSteps.add(step);
         const reason = comparesCalls ? await this.#compare(step, readCalls) : undefined;
         if (reason !== undefined) return { step, reason, isDifference: true };

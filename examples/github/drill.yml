@@ -35,4 +35,9 @@ jobs:
         with: { sarif_file: drill-reports/all.sarif, category: azimuth-drill }
       - if: ${{ !cancelled() }}
         uses: actions/upload-artifact@v7
-        with: { name: drill-reports, path: drill-reports }
+        with:
+          name: drill-reports
+          # The histories have your items.
+          path: |
+            drill-reports
+            !drill-reports/**/*.history.gz

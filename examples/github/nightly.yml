@@ -44,4 +44,9 @@ jobs:
 
       - if: ${{ !cancelled() }}
         uses: actions/upload-artifact@v7
-        with: { name: drill-reports, path: drill-reports }
+        with:
+          name: drill-reports
+          # The histories have your items.
+          path: |
+            drill-reports
+            !drill-reports/**/*.history.gz

@@ -61,6 +61,12 @@ test("each job that runs the tiers, the containers or Kubernetes has the history
   }
 });
 
+test("the example workflows upload no history of a drill, because it has the items", () => {
+  for (const file of ["drill.yml", "nightly.yml"]) {
+    assert.match(read(`examples/github/${file}`), /^ +drill-reports\n +!drill-reports\/\*\*\/\*\.history\.gz$/m);
+  }
+});
+
 test("the example workflow has the permissions that the upload of SARIF needs in a private repository", () => {
   assert.deepEqual(parse(read("examples/github/fault-search.yml")).permissions, {
     actions: "read",

@@ -123,6 +123,43 @@ test("a history masks a token that only an item has, unless it was made from its
   );
 });
 
+/** Adds a copy of the first call that has these items as its input, and returns the lines of the history. */
+function linesWithItems(history: History, items: readonly object[], secrets = new Secrets()): readonly string[] {
+  const requests = [...history.log.requests, { ...history.log.requests[0]!, input: JSON.stringify({ items }) }];
+  return [...historyLines({ ...history, log: { ...history.log, requests } }, secrets)];
+}
+
+test("a history masks a plain password as a whole word, and keeps short ones and the order of numbers", async () => {
+  const history = (await readCase("own-condition"))[0] as History;
+  const rows = [
+    ["password", "correcthorsebattery", "xxxxxxxxxxxxxxxxxx1"],
+    ["password", "open sesame", "xxx1 xxxxx3"],
+    ["token", "482913", "900002"],
+    ["token", "482912", "900001"],
+    ["id", "code#482913", "code#900002"],
+    ...["a", "none", "123", "required"].map((value) => ["password", value, value]),
+    ...["a482913f", "sesame", "a table, none of 123"].map((value) => ["title", value, value]),
+  ];
+  const itemsOf = (column: number) => rows.map((row) => ({ [row[0]!]: { S: row[column] } }));
+  const secrets = new Secrets();
+  const { log } = (await readHistory(linesWithItems(history, itemsOf(1), secrets))) as History;
+  assert.deepEqual(JSON.parse(log.requests.at(-1)?.input ?? ""), { items: itemsOf(2) });
+  assert.equal(secrets.removeFrom("sesame 482913"), "sesame 482913");
+  const passphrase = { S: "correct horse, battery staple" };
+  assert.doesNotMatch(linesWithItems(history, [{ passphrase }]).join(), /horse|staple/);
+});
+
+test("a result loses a plain or short password beside its name, and keeps the same text elsewhere", () => {
+  for (const value of ["correcthorsebattery", "correct horse battery staple", "482913", "a"]) {
+    const resultOf = (shown: string) => ({
+      items: [`Users {password: "${shown}", token: "${shown}", title: "${value}", secret: "none"}`],
+      state: ["password", `"${shown}"`],
+      message: `Unexpected token "${value}" in a table`,
+    });
+    assert.deepEqual(concealed(resultOf(value), new Secrets()), resultOf("***"));
+  }
+});
+
 const decisionsOf = ({ outcome, assertions, guarantees, findings, problems, users }: DrillVerdict) => ({
   outcome,
   results: [...assertions, ...guarantees].map(({ result }) => result),
@@ -147,7 +184,12 @@ for (const name of Object.keys(caseByName).filter((_, position) => position % 4 
       "PutItem",
       String(history.times.began).slice(0, 6),
     ]);
-    const lines = [...historyLines(history, secrets)];
+    const words = ["failed", "password", "orders", "message", "a", "none", "123"];
+    const lines = linesWithItems(
+      history,
+      words.map((S) => ({ password: { S } })),
+      secrets,
+    ).filter((line) => !line.includes(String.raw`{\"items\":[{\"password`));
     assert.deepEqual(
       ids.slice(0, 5).filter((id) => lines.some((line) => line.includes(id))),
       [],

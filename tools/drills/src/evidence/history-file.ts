@@ -35,8 +35,7 @@ type Tree = Record<string, unknown>;
 type LineReader = (name: string, member: object) => void;
 
 export function* historyLines(history: History, secrets: Secrets | undefined): Generator<string> {
-  secrets?.addSeen(storedSecretsOf(history));
-  const pseudonyms = secrets && new Pseudonyms(secrets);
+  const pseudonyms = secrets && new Pseudonyms(secrets, storedSecretsOf(history));
   const masked = (line: string): string => pseudonyms?.applyToJson(line) ?? line;
   const listByName = new Map(lists.map((name) => [name, listAt(history, name)]));
   yield masked(jsonWithInfinity(history, new Set(listByName.values())));

@@ -2,7 +2,7 @@
 // different ones different pseudonyms, of the same length. A secret such as "timeout" or "123456" is replaced only in
 // the application's data and output, because the same word may also name a table, an attribute or a failure.
 import { isObject, parseJson } from "@azimuth/zonal-service/traffic/json.ts";
-import { segment, type Secrets } from "@azimuth/zonal-service/traffic/secrets.ts";
+import { isOrdinary, segment, type Secrets } from "@azimuth/zonal-service/traffic/secrets.ts";
 import { isTerm } from "./conceal.ts";
 import { jsonWithInfinity } from "./json-infinity.ts";
 
@@ -30,19 +30,40 @@ const dataMembers = new Set([
 ]);
 /** The members that hold the JSON of a DynamoDB call, or a part of it. */
 const jsonMembers = new Set(["input", "response", "keys", "key", "item", "pageEnd"]);
+/** An escape of JSON, or a word. */
+const escapeOrWord = /\\[nrt]|[A-Za-z\d]+/g;
+/** A password without the punctuation around it, and its first word. */
+const passwordCore = /([A-Za-z\d]+).*(?<=[A-Za-z\d])/;
+/** A shorter password would also match other data. */
+const passwordLengthMin = 6;
 
 export class Pseudonyms {
   readonly #secrets: Secrets;
   readonly #wordBySegment = new Map<string, string>();
   readonly #countByLength = new Map<number, number>();
+  readonly #passwordsByFirstWord = new Map<string, string[]>();
 
-  constructor(secrets: Secrets) {
+  /**
+   * `stored` are the secrets of items. Those that are plain words or numbers are replaced only as whole words, and are
+   * not added to `secrets`, which would also find them within an id or in the text of a report.
+   */
+  constructor(secrets: Secrets, stored: readonly string[] = []) {
     this.#secrets = secrets;
+    secrets.addSeen(stored.filter((value) => !isOrdinary(value)));
+    for (const value of stored.filter(isOrdinary).toSorted()) {
+      const [password = "", first = ""] = passwordCore.exec(value) ?? [];
+      if (password.length < passwordLengthMin) continue;
+      this.#passwordsByFirstWord.set(first, [password, ...(this.#passwordsByFirstWord.get(first) ?? [])]);
+      // Numbers of one length keep their order, because a condition may compare them, as with a fencing token.
+      if (/^\d+$/.test(password)) this.#wordOf(password);
+    }
   }
 
   /** Like `apply`, for a part as JSON. Most parts have no secret, and are not parsed. */
   applyToJson(text: string): string {
-    return this.#secrets.removeFrom(text) === text ? text : jsonWithInfinity(this.apply(JSON.parse(text)));
+    return this.#withoutPasswords(this.#secrets.removeFrom(text)) === text
+      ? text
+      : jsonWithInfinity(this.apply(JSON.parse(text)));
   }
 
   /** Returns a copy of a part of a history. `name` is that of its member. */
@@ -72,9 +93,28 @@ export class Pseudonyms {
   }
 
   #replace(text: string, isData: boolean): string {
-    return this.#secrets.removeFrom(text, (found, secret) =>
-      secret.isOrdinary && !isData ? found : secret.text.replaceAll(segment, (each) => this.#wordOf(each)),
+    const rest = this.#secrets.removeFrom(text, (found, secret) =>
+      secret.isOrdinary && !isData ? found : this.#pseudonymOf(secret.text),
     );
+    return isData ? this.#withoutPasswords(rest) : rest;
+  }
+
+  #withoutPasswords(text: string): string {
+    if (this.#passwordsByFirstWord.size === 0) return text;
+    let [result, end] = ["", 0];
+    for (const { 0: word, index } of text.matchAll(escapeOrWord)) {
+      const password = this.#passwordsByFirstWord
+        .get(word)
+        ?.find((each) => text.startsWith(each, index) && !/[A-Za-z\d]/.test(text.charAt(index + each.length)));
+      if (password === undefined || index < end) continue;
+      result += text.slice(end, index) + this.#pseudonymOf(password);
+      end = index + password.length;
+    }
+    return result + text.slice(end);
+  }
+
+  #pseudonymOf(secret: string): string {
+    return secret.replaceAll(segment, (each) => this.#wordOf(each));
   }
 
   /** Each segment has its own word, because a request may be traced by one segment of a token. */

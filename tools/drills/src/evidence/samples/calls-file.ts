@@ -46,8 +46,9 @@ const requiredByType = new Map([
 export function* callsHistoryLines(history: CallsHistory, secrets: Secrets): Generator<string> {
   const entries = entriesOf(history);
   // A secret that only a late response names may be in any earlier line.
-  secrets.addSeen(secretsInEntries(entries));
-  const pseudonyms = new Pseudonyms(secrets);
+  const { inResponses, inCalls } = secretsInEntries(entries);
+  secrets.addSeen(inResponses);
+  const pseudonyms = new Pseudonyms(secrets, inCalls);
   const { service, progress, lostInstance, interference } = history;
   const masked = concealed({ service, progress, lostInstance, interference }, secrets);
   const head = { ...history, ...masked, trials: [], lateWrites: [] };
@@ -56,13 +57,14 @@ export function* callsHistoryLines(history: CallsHistory, secrets: Secrets): Gen
   yield '["end"]';
 }
 
-function secretsInEntries(entries: readonly Entry[]): readonly string[] {
+function secretsInEntries(entries: readonly Entry[]): Record<"inResponses" | "inCalls", readonly string[]> {
   const ofType = (wanted: Shared) => entries.filter(([type]) => type === wanted).map(([, entry]) => entry);
   const strings = stringsIn(ofType("sample"));
   const textsOf = (...names: string[]) => strings.filter(([name]) => names.includes(name)).map(([, text]) => text);
   const inResponses = textsOf("body", "url", "output").flatMap(secretsInOutput);
   const inCalls = ofType("call").flatMap((call) => secretsInItems(JSON.stringify(call)));
-  return withoutOwnValues([...inResponses, ...inCalls], textsOf("sent"));
+  const ids = textsOf("sent");
+  return { inResponses: withoutOwnValues(inResponses, ids), inCalls: withoutOwnValues(inCalls, ids) };
 }
 
 function entriesOf({ trials, lateWrites }: CallsHistory): readonly Entry[] {

@@ -113,8 +113,8 @@ export const mutationsOfDrills: readonly Mutation[] = [
   {
     name: "drills: save a secret that only the end of a response names",
     file: `${source}/evidence/samples/calls-file.ts`,
-    from: "[...inResponses, ...inCalls]",
-    to: "inCalls",
+    from: "secrets.addSeen(inResponses);",
+    to: "",
     judgedBy: `${tests}/calls/calls-history.test.ts`,
     outOfSight,
   },

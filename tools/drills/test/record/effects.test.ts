@@ -115,7 +115,7 @@ test("each handler behind one route gets a step", async () => {
 test("background calls and simultaneous requests are named as not compared", async () => {
   const model: StoredModel = async ({ path }, call) => void (await call(path === "/a" ? "Get" : "Update", "a"));
   const { report } = await recordAndRehearse(
-    async (request, call) => (await call("Put", "lease"), model(request, call)),
+    async (request, call, ids) => (await call("Put", "lease"), model(request, call, ids)),
     async (send, call) => [await call("Put", "lease"), await Promise.all([send("GET /a"), send("POST /b")])],
     { replayed: model },
   );

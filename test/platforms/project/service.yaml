@@ -15,9 +15,10 @@ traffic:
 steady: 25s
 steps:
   - { at: 0s, fault: kill, target: az-2, for: 5s }
-recovery: 5s
+# Enough requests must follow the fault to be able to exceed the limit on errors.
+recovery: 15s
 assertions:
-  - user errors: 30%
+  - user errors: 20%
   - user outage: 1min
   - user recovery: 1min
   - lost: 0

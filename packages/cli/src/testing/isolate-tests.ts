@@ -6,6 +6,7 @@
 // A restore would remove the items of every other running test. The writes of concurrent tests are therefore never
 // undone, and such tests are refused whatever acts on the whole cluster.
 import { isDeepStrictEqual } from "node:util";
+import { legacyKind } from "@azimuth/faults/legacy-names.ts";
 import type { FaultsReply } from "@azimuth/operator/send-fault.ts";
 import type { CallControl } from "../library/control-client.ts";
 import { activeFault, dataMethods } from "../library/control-methods.ts";
@@ -31,8 +32,8 @@ const notConcurrently =
   "Faults, verdicts, resets, snapshots and the request log concern the whole cluster, so a " +
   "test that uses them must not run concurrently with another test.";
 const notOutsideTests = "No test is running that would end this fault, so inject it in `beforeEach` or in the test.";
-/** The kinds that never affect a restore, so they stay and keep their count. `responses` is listed as "answers". */
-const exemptKinds: readonly string[] = ["answers", "endpoint"];
+/** The kinds that never affect a restore, so they stay and keep their count. */
+const exemptKinds = ["responses", "endpoint"].map(legacyKind);
 
 /** One cluster's state in a test file, which all calls of `useAzimuth` share. */
 export class TestIsolation {

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"maps"
 	"net/http"
-	"reflect"
 	"slices"
 	"time"
 )
@@ -130,7 +129,7 @@ func (c *Cluster) endFaults(inherited []listedFault) (suspended []listedFault) {
 		if at := slices.IndexFunc(inherited, func(other listedFault) bool { return other.ID == each.ID }); at >= 0 {
 			// The cluster lists "responses" as "answers".
 			kind := each.Fault["kind"]
-			if (kind == "answers" || kind == "endpoint") && reflect.DeepEqual(inherited[at], each) {
+			if (kind == "answers" || kind == "endpoint") && inherited[at].Since == each.Since {
 				continue
 			}
 			suspended = append(suspended, inherited[at])

@@ -89,9 +89,8 @@ test("a parent's faults keep their end and their count, and a subtest's kill of 
   const faults = await azimuth.faults();
   assert.equal(faults.find(({ fault }) => fault.kind === "kill")?.processes.length, 1);
   assert.ok(Math.abs((faults.find(({ fault }) => fault.kind === "delay")?.until ?? 0) - end) < 10_000);
-  // This read waits for the election, which could otherwise fail the Scan's first attempt.
-  assert.equal(await visits(), "1");
   assert.equal((await db.scan({ TableName: "Pages" })).$metadata.attempts, 1);
+  assert.equal(await visits(), "1");
 });
 
 describe("a suite", () => {

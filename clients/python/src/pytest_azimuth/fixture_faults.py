@@ -16,6 +16,11 @@ FaultsById = dict[str, dict[str, Any]]
 _EXEMPT_KINDS = ("answers", "endpoint")
 
 
+def _is_in(listed: dict[str, Any], faults: FaultsById) -> bool:
+    """The start identifies an injection. The listed end varies by a millisecond."""
+    return listed["id"] in faults and bool(faults[listed["id"]]["since"] == listed["since"])
+
+
 class FixtureFaults:
     def __init__(self, control: Control) -> None:
         self._control = control
@@ -30,7 +35,9 @@ class FixtureFaults:
         after = self._active_if_listed()
         if before is None or after is None:
             return
-        own = {name: fault for name, fault in after.items() if fault not in (before.get(name), self._kept.get(name))}
+        own = {
+            name: fault for name, fault in after.items() if not _is_in(fault, before) and not _is_in(fault, self._kept)
+        }
         replaced = {name: fault for name, fault in self._kept.items() if name in own}
         self._kept |= own
 
@@ -48,9 +55,7 @@ class FixtureFaults:
         active = self._active() if self._kept else {}
         self._kept = {name: each for name, each in self._kept.items() if name in active or name in self._suspended}
         staying = {
-            name
-            for name, each in self._kept.items()
-            if each["fault"]["kind"] in _EXEMPT_KINDS and each == active.get(name)
+            name for name, each in self._kept.items() if each["fault"]["kind"] in _EXEMPT_KINDS and _is_in(each, active)
         }
         self._suspended = self._kept.keys() - staying
         if not staying:

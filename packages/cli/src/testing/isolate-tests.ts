@@ -5,7 +5,6 @@
 //
 // A restore would remove the items of every other running test. The writes of concurrent tests are therefore never
 // undone, and such tests are refused whatever acts on the whole cluster.
-import { isDeepStrictEqual } from "node:util";
 import { legacyKind } from "@azimuth/faults/legacy-names.ts";
 import type { FaultsReply } from "@azimuth/operator/send-fault.ts";
 import type { CallControl } from "../library/control-client.ts";
@@ -139,8 +138,10 @@ export class TestIsolation {
   async #endFaults(test: RunningTest): Promise<void> {
     const { inherited = [], suspended = [] } = test;
     const active = inherited.length === 0 ? [] : await this.#faults();
+    // The start identifies an injection. The listed end varies by a millisecond.
     const ending = active.filter(
-      (each) => !exemptKinds.includes(each.fault.kind) || !inherited.some((other) => isDeepStrictEqual(other, each)),
+      ({ id, fault, since }) =>
+        !exemptKinds.includes(fault.kind) || !inherited.some((each) => each.id === id && each.since === since),
     );
     test.suspended = inherited.filter((each) => suspended.includes(each) || ending.some(({ id }) => id === each.id));
     await (ending.length === active.length ? this.#data.reset("keep") : activeFault(this.#call, ending).heal());

@@ -48,7 +48,8 @@ final class Isolation {
     List<String> ending = new ArrayList<>();
     active.forEach((id, listed) -> {
       String kind = listed.getAsJsonObject("fault").get("kind").getAsString();
-      if (!EXEMPT_KINDS.contains(kind) || !listed.equals(inherited.get(id))) {
+      boolean isInherited = inherited.containsKey(id) && inherited.get(id).get("since").equals(listed.get("since"));
+      if (!EXEMPT_KINDS.contains(kind) || !isInherited) {
         ending.add(id);
       }
     });

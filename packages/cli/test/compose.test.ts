@@ -583,6 +583,12 @@ test("a folder at a store's usual data directory, or at PGDATA, gets an empty vo
     assert.ok(output.includes(`${name} starts with an empty volume in place of ./${name}.`), output);
 });
 
+test("the warning names a writable file whose format may hold data", async () => {
+  const volumes = `["./db.json:/db.json", "./a.yaml:/a.yaml", "./b.xml:/b.xml", "./c.json:/c.json:ro"]`;
+  const { output } = await compose(`services:\n  api: { build: ., expose: [80], volumes: ${volumes} }`, "api");
+  assert.match(output, /A drill can change what api keeps in \.\/db\.json, \.\/a\.yaml and \.\/b\.xml\./);
+});
+
 test("the messages name each mount of data once, even under /etc, and leave out code and packages", async () => {
   const volumes = `[".:/app", "./package.json:/app/package.json", "modules:/app/node_modules", "./a.sqlite:/a.sqlite",
     "state:/etc/app/data", "sites:/sites", "logs:/logs"]`;

@@ -44,8 +44,9 @@ const packageFolder = new RegExp(
 const ambiguousFolder = /^\/etc(\/|$)|\/(packages|deps|go|target|_?build|dist|models|\.ollama)(\/|$)/;
 /** A place of sockets, init scripts or credentials. */
 const startupFolder = /^\/((var\/)?run|docker-entrypoint[^/]*)(\/|$)|\/\.aws(\/|$)/;
-/** A host's file of code or settings, or its folder of settings. A file such as app.sqlite is data. */
-const hostSettings = /\.(json|ya?ml|toml|xml|co?nf|ini|env|lock|properties|[cm]?[jt]s|py|rb|sh)$|^\/etc\/(?!.*data)/;
+/** A host's file of code or settings, or its folder of settings. A file such as app.sqlite or db.json may be data. */
+const hostSettings =
+  /\/package(-lock)?\.json$|\.(toml|co?nf|ini|env|lock|properties|[cm]?[jt]s|py|rb|sh)$|^\/etc\/(?!.*data)/;
 
 /** Returns the fields to merge into the service. A mount replaces the service's own or inherited one by its target. */
 export function dataVolumesOf(request: OverrideRequest, service: UserService): { readonly volumes?: string[] } {

@@ -275,3 +275,14 @@ test("a winner does not hide a regression", () => {
   assert.equal(headlineText(compareVariants(input)), "Winner: a");
   assert.equal(headlineText(compareVariants({ ...input, baseline })), "FAILED");
 });
+
+test("a program that now queues its calls during the faults does not pass for its better latency", () => {
+  const night = (p99Ms: number, calls: number, usualCalls = 200) =>
+    p99(p99Ms, p99Ms, p99Ms).map((run) => ({ ...run, begun: { calls, usual: usualCalls } }));
+  const queued = check(night(100, 60), night(5_000, 200));
+  assert.equal(queued.result, "untested");
+  assert.match(queued.actual, /began fewer calls during the faults\. .* drill it as a service/);
+  assert.equal(check(night(100, 180), night(5_000, 200)).result, "passed");
+  assert.equal(check(night(100, 100, 100), night(5_000, 200)).result, "passed", "it needs fewer calls");
+  assert.equal(check(night(5_000, 60), night(100, 200)).result, "failed");
+});

@@ -10,7 +10,15 @@ import { differenceTest, isWidelyBelow, runsMin, type Sample } from "@azimuth/ru
 import { overloadNoteStart } from "../../measure/overload.ts";
 import { rankedNames, ranking, type RankedName } from "./ranking.ts";
 import { differingConditions, withoutOutsideFaults, type RunSummary } from "./run-summary.ts";
-import { measuredRuns, rangeOfSample, rangeText, sampleOfRuns, type VariantRuns } from "./variant-runs.ts";
+import {
+  begunCallsAmong,
+  measuredRuns,
+  rangeOfSample,
+  rangeText,
+  sampleOfRuns,
+  unseenWaitsText,
+  type VariantRuns,
+} from "./variant-runs.ts";
 
 export interface BaselineCheck {
   readonly variant: string;
@@ -85,7 +93,8 @@ function compareNights(runs: readonly RunSummary[], earlier: readonly RunSummary
             .join("; ")}.`,
         ];
   const compared = changes.length - ofKind("unmeasured").length;
-  const isOpen = compared === 0 || ofKind("maybe worse", "unmeasured").length > 0;
+  const beganFewer = beganFewerCalls(runs, earlier);
+  const isOpen = compared === 0 || beganFewer || ofKind("maybe worse", "unmeasured").length > 0;
   const sentences = [
     ...sentence("worse", "Worse"),
     ...sentence("maybe worse", "Worse, but the runs vary too much to rule out chance"),
@@ -93,12 +102,20 @@ function compareNights(runs: readonly RunSummary[], earlier: readonly RunSummary
     ...sentence("unmeasured", "Not comparable"),
     ...sentence("better", "Better"),
     `The check compared ${countText(compared, "measure")} of ${runs.length} runs with ${earlier.length} of ${side}.`,
+    ...(beganFewer ? [`The program began fewer calls during the faults. ${unseenWaitsText}`] : []),
     ...overloadText(runs, earlier),
     ...(differingConditions([...runs, ...earlier]).length > 0 ? ["The runs had different outside faults."] : []),
   ];
   const result = ofKind("worse").length > 0 ? "failed" : isOpen ? "untested" : "passed";
   const isSlightlyWorse = ofKind("slightly worse").length > 0;
-  return { result, sentences, isSlightlyWorse, mayBeWorse: ofKind("maybe worse").length > 0 };
+  return { result, sentences, isSlightlyWorse, mayBeWorse: beganFewer || ofKind("maybe worse").length > 0 };
+}
+
+/** Calls that wait inside the client are in no measure, so such runs cannot show that nothing has become worse. */
+function beganFewerCalls(runs: readonly RunSummary[], earlier: readonly RunSummary[]): boolean {
+  const begunIn = begunCallsAmong([...runs, ...earlier]);
+  const [own, usual] = [begunIn(runs), begunIn(earlier)];
+  return isWidelyBelow("completedCalls", own, usual) && differenceTest("completedCalls", [own, usual])(own, usual);
 }
 
 function dayOf([run]: readonly RunSummary[]): string {

@@ -8,11 +8,13 @@ import type { BaselineCheck } from "./baseline.ts";
 import { rankedNames, ranking, type RankedName } from "./ranking.ts";
 import { differingConditions, type Condition } from "./run-summary.ts";
 import {
+  begunCallsAmong,
   isMeasuredRun,
   measuredRuns,
   outcomesText,
   rangeOfSample,
   sampleOfRuns,
+  unseenWaitsText,
   type VariantRuns,
 } from "./variant-runs.ts";
 
@@ -112,14 +114,8 @@ function rankedOf(variants: readonly VariantRuns[], omitsAssertions: boolean): r
       variants.map((each) => sampleOf(each, name)),
     ),
   );
-  // Variants may differ in their usual rate and in the length of their faults, so each count is scaled to the least.
-  const usualMin = Math.min(...variants.flatMap(measuredRuns).flatMap(({ begun }) => begun?.usual ?? []));
-  const begunOf = (variant: VariantRuns): Sample => ({
-    runs: measuredRuns(variant).flatMap(({ seed, begun }) =>
-      begun === undefined ? [] : { seed, value: (begun.calls * usualMin) / begun.usual },
-    ),
-    isLowerBound: false,
-  });
+  const begunIn = begunCallsAmong(variants.flatMap(measuredRuns));
+  const begunOf = (variant: VariantRuns): Sample => begunIn(measuredRuns(variant));
   const isFewer = differenceTest("completedCalls", variants.map(begunOf));
   return variants.map((variant): Ranked => {
     const samples = byName((name) => sampleOf(variant, name));
@@ -190,7 +186,7 @@ function describeTie(all: readonly Ranked[]): string {
 function describePair(one: Ranked, other: Ranked): string {
   const losses = advantagesOf(other, one);
   const fewer = one.beganFewerCalls(other)
-    ? " Its rate of calls fell more, so some may have waited unseen in its client. To see that, drill it as a service."
+    ? ` ${unseenWaitsText}`
     : one.isBelow("completedCalls", other)
       ? " It completed fewer calls."
       : "";

@@ -27,6 +27,24 @@ export function sampleOfRuns(runs: readonly RunSummary[], name: RankedName): Sam
   };
 }
 
+/**
+ * Returns a function that gives the calls that runs began during their faults. The runs among `all` may differ in their
+ * usual rate and in the length of their faults, so each count is scaled to the least.
+ */
+export function begunCallsAmong(all: readonly RunSummary[]): (runs: readonly RunSummary[]) => Sample {
+  const usualMin = Math.min(...all.flatMap(({ begun }) => begun?.usual ?? []));
+  return (runs) => ({
+    runs: runs.flatMap(({ seed, begun }) =>
+      begun === undefined ? [] : { seed, value: (begun.calls * usualMin) / begun.usual },
+    ),
+    isLowerBound: false,
+  });
+}
+
+/** The explanation for runs that began clearly fewer calls. */
+export const unseenWaitsText =
+  "Its rate of calls fell more, so some may have waited unseen in its client. To see that, drill it as a service.";
+
 export function rangeOfSample({ runs, isLowerBound }: Sample): Range | null {
   return rangeOf(
     runs.map(({ value }) => value),

@@ -2,8 +2,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { History } from "../src/evidence/history.ts";
-import { checkAssertion } from "../src/judge/assertions.ts";
+import { judgeCallAssertion } from "../src/judge/excuse-overload.ts";
 import { measureCalls } from "../src/judge/measure-calls.ts";
+import { measureMachine } from "../src/measure/overload.ts";
 import { key, request, start } from "./fixtures.ts";
 
 const times = { began: start, faultsBegan: start + 10_000, faultsEnded: start + 60_000, ended: start + 90_000 };
@@ -16,14 +17,19 @@ const [untested, failed] = [
 interface Job {
   /** The time between its calls after the end of its work. Without it, the job is silent. */
   readonly pollMs?: number;
+  readonly isIdleAt?: (at: number) => boolean;
+  readonly overloads?: NonNullable<History["overloads"]>;
   readonly overridesAt?: (at: number) => Parameters<typeof request>[3];
 }
 
 /** A zone with a router is down from 10 to 30 s, and one without a router from 40 to 60 s. */
-function check(workEndsAt: number, { pollMs = Infinity, overridesAt = () => ({}) }: Job = {}) {
+function check(
+  workEndsAt: number,
+  { pollMs = Infinity, overridesAt = () => ({}), isIdleAt, overloads = [] }: Job = {},
+) {
   const requests = [];
   for (let at = 0; at < 90_000; at += at < workEndsAt ? 100 : pollMs) {
-    requests.push(request(at, "GetItem", key(), overridesAt(at)));
+    if (!isIdleAt?.(at)) requests.push(request(at, "GetItem", key(), overridesAt(at)));
   }
   const kill = (target: string, at: number) => {
     const period = { began: start + at, ended: start + at + 20_000, until: start + at + 20_000 };
@@ -39,7 +45,10 @@ function check(workEndsAt: number, { pollMs = Infinity, overridesAt = () => ({})
   } as unknown as History;
   const analysis = { findings: [], warnings: [], analysed: 0, unanalysedTables: [] };
   const evidence = { ...measureCalls(history, () => {}), ...analysis, times, hasFaults: true };
-  return (["outage", "recovery"] as const).map((kind) => checkAssertion({ kind, msMax: 5_000 }, evidence));
+  const run = { ...history, machine: measureMachine({ ...history, overloads }) };
+  return (["outage", "recovery"] as const).map(
+    (kind) => judgeCallAssertion({ kind, msMax: 5_000 }, evidence, run).result,
+  );
 }
 
 const resultsOf = (at: number, job?: Job) => check(at, job).map(({ result }) => result);
@@ -73,4 +82,33 @@ test("a stop after a call that failed, waited or got a new error fails", () => {
 test("the end of the work excuses neither an earlier outage nor a late recovery", () => {
   const overridesAt = (at: number) => (at >= 55_000 && at < 67_000 ? failure : {});
   assert.deepEqual(resultsOf(75_000, { overridesAt }), failed);
+});
+
+test("one long pause at the start does not let a distant fault explain the end of the work", () => {
+  const isIdleAt = (at: number) => at > 0 && at < 3_000;
+  for (const at of [22_000, 50_000, 75_000]) assert.deepEqual(resultsOf(at, { isIdleAt }), untested, `from ${at}`);
+  assert.deepEqual(resultsOf(40_500, { isIdleAt }), failed);
+});
+
+test("a later fault explains a stop only if the next call was due by then", () => {
+  assert.deepEqual(resultsOf(8_600), untested);
+  assert.deepEqual(resultsOf(9_200), failed);
+  assert.deepEqual(resultsOf(37_000, { isIdleAt: (at) => at % 5_000 > 2_000 }), failed);
+});
+
+test("a new rejection after the faults explains a loss only if it follows a failed call", () => {
+  const rejection = { status: 400, error: "ConditionalCheckFailedException" };
+  const overridesAt = (at: number) => (at >= 68_000 ? rejection : {});
+  assert.deepEqual(resultsOf(68_000, { overridesAt, pollMs: 1_000 }), untested);
+  const afterFailure = (at: number) => (at === 62_000 ? failure : at > 62_000 ? rejection : {});
+  assert.deepEqual(resultsOf(68_000, { overridesAt: afterFailure, pollMs: 1_000 }), failed);
+});
+
+test("an overloaded machine leaves a job without work untested, but not one that stopped at a fault", () => {
+  const overridesAt = (at: number) => (at >= 62_000 && at < 63_000 ? { ended: start + at + 8_000 } : {});
+  const overloads = [{ began: start + 61_000, ended: start + 72_000 }];
+  const isIdleAt = (at: number) => at >= 63_000 && at < 71_000;
+  assert.deepEqual(resultsOf(80_000, { overridesAt, isIdleAt }), failed);
+  assert.deepEqual(resultsOf(80_000, { overridesAt, isIdleAt, overloads }), untested);
+  assert.deepEqual(resultsOf(60_500, { overloads }), failed);
 });

@@ -71,7 +71,9 @@ export function judgeCallAssertion(
     starved.has(call) && call.ended >= times.faultsBegan ? answeredAtOnce(call) : call,
   );
   // A stalled machine sends no calls. Busy CPUs excuse no loss of traffic, because the application may be spinning.
-  const { trafficLosses } = evidence.stats;
+  const trafficLosses = evidence.stats.trafficLosses.filter(({ isUnexplained }) => !isUnexplained);
+  // A loss that no fault explains fails nothing, but new statistics would not mark it.
+  const isOutOfWork = trafficLosses.length === 0 && evidence.stats.trafficLosses.length > 0;
   const isLossExplained =
     trafficLosses.length > 0 &&
     trafficLosses.every(
@@ -79,7 +81,7 @@ export function judgeCallAssertion(
     );
   // Both sides are measured alike, so that only what the machine explains can make the difference.
   const failsWith = (own: readonly Call[], expectsTraffic: boolean): boolean => {
-    const stats = computeCallStats(own, times, log.unserved, expectsTraffic);
+    const stats = computeCallStats(own, times, log.unserved, expectsTraffic && !isOutOfWork);
     return checkAssertion(assertion, { ...evidence, calls: own, stats }).result === "failed";
   };
   return failsWith(evidence.calls, true) && !failsWith(calls, !isLossExplained) ? drop(result) : { result };

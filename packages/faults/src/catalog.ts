@@ -126,7 +126,8 @@ export const faultCatalog = {
       "silent. Only data synced to disk is sure to survive.",
     impact:
       "Partitions that the target led are unavailable until failover: for about 0.1 s after a crash, and for " +
-      "about 0.6 s after a power loss.",
+      "about 0.6 s after a power loss. A router loses its metrics of the current minute, so CloudWatch's " +
+      "statistics and alarms omit those requests. Only GetMetricData marks that minute as partial.",
     affects: "all",
     delays: null,
     outage: "crash",

@@ -1,5 +1,6 @@
 // Runs scripts on a manual clock, against a cluster that answers after 10 ms or never.
 import assert from "node:assert/strict";
+import { AsyncResource } from "node:async_hooks";
 import { test } from "node:test";
 import { setImmediate } from "node:timers/promises";
 import { marshall } from "@aws-sdk/util-dynamodb";
@@ -22,8 +23,8 @@ const modulesOf = (script: Partial<LoadScript>): ScriptModules => ({
   findBug: async () => undefined,
 });
 
-/** The load lasts 100 ms, and has one action at a time. */
-async function run(arrivals: number[], action: Action) {
+/** The load lasts 100 ms, and has one action at a time by default. */
+async function run(arrivals: number[], action: Action, pendingMax = 1) {
   const clock = new ManualClock();
   const log = new ScriptLog(clock);
   const bugs: string[] = [];
@@ -41,7 +42,7 @@ async function run(arrivals: number[], action: Action) {
       random: createSeededRandom(1),
       config: scriptConfig,
       zones: ["az-1"],
-      pendingMax: 1,
+      pendingMax,
       modules: modulesOf({
         arrivals: () => arrivals,
         default:
@@ -124,6 +125,28 @@ test("an action and its values have the zone of their client, and the action's l
 
 test("calls that no action awaits are noted", async () => {
   assert.match((await run([0, 50], (call) => void call())).notes, /"await" may be missing/);
+});
+
+test("a queue that runs a call in the context of another action is noted, unless it binds the call", async () => {
+  const notesWith = async (bind: (start: () => void) => () => void): Promise<string> => {
+    const queue: (() => void)[] = [];
+    const release = (): void => {
+      queue.shift();
+      queue[0]?.();
+    };
+    const action: Action = (call) =>
+      new Promise((resolve) => {
+        if (queue.push(bind(() => void call().then(resolve).then(release))) === 1) queue[0]?.();
+      });
+    return (await run([0, 5, 5], action, 3)).notes;
+  };
+  assert.match(await notesWith((start) => start), /by label or zone are unreliable.*AsyncResource\.bind/);
+  assert.equal(await notesWith((start) => AsyncResource.bind(start)), "");
+});
+
+test("a call in the background beside an action that needs no call is not taken for a queue", async () => {
+  const action: Action = (call, number) => number === 0 && call().then(() => void call());
+  assert.equal((await run([0, 50], action)).notes, "");
 });
 
 test("a value that the document client rejects is a bug", () => {

@@ -413,6 +413,13 @@ export class ScriptRunner {
           'actions. An "await" may be missing.',
       );
     }
+    if (hasMisattributedCalls(this.#deps.log.actions)) {
+      notes.push(
+        "Some actions waited without a call of their own, while calls outlasted other actions. If a queue runs " +
+          "calls in another action's context, the attempts by label or zone are unreliable. Wrap each queued " +
+          "function in AsyncResource.bind().",
+      );
+    }
     return notes;
   }
 
@@ -441,6 +448,20 @@ export class ScriptRunner {
 
 function endedBeforeItsCalls({ ended, attempts }: RecordedRequest): boolean {
   return attempts.every(({ began }) => ended <= began);
+}
+
+/**
+ * Returns whether calls seem to count for the action that released them from a queue: an attempt outlasted its
+ * successful action, and another action succeeded without an attempt, but took at least as long.
+ */
+function hasMisattributedCalls(actions: readonly RecordedRequest[]): boolean {
+  const succeeded = actions.filter(({ hasSucceeded }) => hasSucceeded);
+  const shortestMs = succeeded
+    .flatMap((action) =>
+      action.attempts.filter(({ ended, outcome }) => outcome === "completed" && ended > action.ended),
+    )
+    .reduce((least, { began, ended }) => Math.min(least, ended - began), Infinity);
+  return succeeded.some(({ attempts, began, ended }) => attempts.length === 0 && ended - began >= shortestMs);
 }
 
 function testSubject({ name }: UnpassedTest): string {

@@ -13,6 +13,7 @@ import { isCovered, type ScopedProblem } from "../src/judge/problems/accepted-sc
 import type { DrillVerdict } from "../src/judge/drill-verdict.ts";
 import { concealed, concealedAccepted, concealedOptions, maskedFile, secretsOf } from "../src/evidence/conceal.ts";
 import { Pseudonyms } from "../src/evidence/pseudonyms.ts";
+import { secretsInItems } from "../src/evidence/stored-secrets.ts";
 import { buildVerdict } from "../src/judge/build-verdict.ts";
 import type { History } from "../src/evidence/history.ts";
 import { historyLines, readHistory } from "../src/evidence/history-file.ts";
@@ -453,4 +454,31 @@ test("an entry covers a problem whichever of them has a masked route, and covers
     [covers(plain, masked), covers(masked, plain), covers(masked, "GET /hook/a/b/run"), covers(masked, "GET /other")],
     [true, true, false, false],
   );
+});
+
+test("a history masks a plain password in a URL, and keeps the names and numbers of JSON", () => {
+  for (const [password, body, expected] of [
+    ["open sesame", "password=open+sesame", "password=xxx1+xxxxx1"],
+    ["open sesame", "?password=open%20sesame", "?password=xxx1%20xxxxx1"],
+    ["correcthorse", "a%20correcthorse", "a%20xxxxxxxxxxx1"],
+    ["decade", "100%decade", "100%xxxxx1"],
+    ["password", '{"password" : "x", "a": "password"}', '{"password" : "x", "a": "xxxxxxx1"}'],
+    ["1234.56", '{"price":1234.56,"a":[1234.56,"1234.56"]}', '{"price":1234.56,"a":[1234.56,"xxx1.x1"]}'],
+    ["482913", "codes [482913, 1]", "codes [900001, 1]"],
+  ] as const) {
+    const masked = new Pseudonyms(new Secrets(), [password]).applyToJson(JSON.stringify({ body }));
+    assert.deepEqual(JSON.parse(masked), { body: expected });
+  }
+});
+
+test("a stored password is a secret although it resembles a variable, or its name is abbreviated", () => {
+  const secretsIn = (name: string, S: string) => secretsInItems(JSON.stringify({ [name]: { S } }));
+  for (const name of ["pwd", "userPwd"]) assert.deepEqual(secretsIn(name, "correcthorse"), ["correcthorse"]);
+  for (const value of ["{Xy7!kq9 z", "$SECRET1", "a{b}c-1"]) assert.deepEqual(secretsIn("password", value), [value]);
+  for (const value of ["{password}", "******", "2026-01-02T03:04:05Z"]) assert.deepEqual(secretsIn("token", value), []);
+});
+
+test("a result loses a random value that a message calls unexpected", () => {
+  const messages = ['unexpected token "eyJhbGciOiJI1x9Z8kQ2"', 'Unexpected password "Xy7kq9zAbC12"'];
+  assert.deepEqual(concealed(messages, new Secrets()), ['unexpected token "***"', 'Unexpected password "***"']);
 });

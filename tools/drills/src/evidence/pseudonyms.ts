@@ -30,8 +30,10 @@ const dataMembers = new Set([
 ]);
 /** The members that hold the JSON of a DynamoDB call, or a part of it. */
 const jsonMembers = new Set(["input", "response", "keys", "key", "item", "pageEnd"]);
-/** An escape of JSON, or a word. */
-const escapeOrWord = /\\[nrt]|[A-Za-z\d]+/g;
+/** The start of a word, which may follow an escape of JSON or of a URL. */
+const wordStart = /(?<=^|[^A-Za-z\d]|\\[nrt]|%[\dA-Fa-f]{2})(?<!\\(?=[nrt]))(?=([A-Za-z\d]+))/g;
+/** A string of JSON, and the colon after it if it is the name of a member. */
+const jsonString = /"[^"\\]*(?:\\.[^"\\]*)*"(\s*:)?/g;
 /** A password without the punctuation around it, and its first word. */
 const passwordCore = /([A-Za-z\d]+).*(?<=[A-Za-z\d])/;
 /** A shorter password would also match other data. */
@@ -53,7 +55,8 @@ export class Pseudonyms {
     for (const value of stored.filter(isOrdinary).toSorted()) {
       const [password = "", first = ""] = passwordCore.exec(value) ?? [];
       if (password.length < passwordLengthMin) continue;
-      this.#passwordsByFirstWord.set(first, [password, ...(this.#passwordsByFirstWord.get(first) ?? [])]);
+      const forms = new Set([" ", "+", "%20"].map((space) => password.replaceAll(" ", space)));
+      this.#passwordsByFirstWord.set(first, [...forms, ...(this.#passwordsByFirstWord.get(first) ?? [])]);
       // Numbers of one length keep their order, because a condition may compare them, as with a fencing token.
       if (/^\d+$/.test(password)) this.#wordOf(password);
     }
@@ -96,18 +99,31 @@ export class Pseudonyms {
     const rest = this.#secrets.removeFrom(text, (found, secret) =>
       secret.isOrdinary && !isData ? found : this.#pseudonymOf(secret.text),
     );
-    return isData ? this.#withoutPasswords(rest) : rest;
+    return isData ? this.#withoutPasswordsInValues(rest) : rest;
+  }
+
+  /** JSON keeps its numbers and the names of its members. */
+  #withoutPasswordsInValues(text: string): string {
+    const masked = this.#withoutPasswords(text);
+    if (masked === text || !/^\s*[{[]/.test(text) || parseJson(text) === undefined) return masked;
+    return text.replaceAll(jsonString, (quoted, colon: string | undefined) => {
+      if (colon !== undefined) return quoted;
+      const value = JSON.parse(quoted) as string;
+      const own = this.#withoutPasswordsInValues(value);
+      return own === value ? quoted : JSON.stringify(own);
+    });
   }
 
   #withoutPasswords(text: string): string {
     if (this.#passwordsByFirstWord.size === 0) return text;
     let [result, end] = ["", 0];
-    for (const { 0: word, index } of text.matchAll(escapeOrWord)) {
+    for (const { 1: word = "", index } of text.matchAll(wordStart)) {
       const password = this.#passwordsByFirstWord
         .get(word)
         ?.find((each) => text.startsWith(each, index) && !/[A-Za-z\d]/.test(text.charAt(index + each.length)));
       if (password === undefined || index < end) continue;
-      result += text.slice(end, index) + this.#pseudonymOf(password);
+      const parts = password.split("%20").map((part) => this.#pseudonymOf(part));
+      result += text.slice(end, index) + parts.join("%20");
       end = index + password.length;
     }
     return result + text.slice(end);

@@ -241,3 +241,15 @@ test("a deletion that asks for the password is no login", async () => {
   assert.match(text, /\/enter.*login: true.*\/leave/s);
   assert.doesNotMatch(text, /\/leave.*login: true/s);
 });
+
+test("a step that empties a table is left out although it has an id that names nothing deleted", async () => {
+  const deleteTable: StoredModel = async (_, call) => void (await call("DeleteTable", ""));
+  for (const model of [deleteAll, deleteTable]) {
+    const { report, sent } = await recordAndRehearse(notesWith(model), async (send) => [
+      await send("POST /zettel"),
+      await send("POST /neu", { runId: "run-4711" }),
+    ]);
+    assert.match(report, /it deletes data that the journey has not created/);
+    assert.ok(sent.every(({ path }) => path !== "/neu"));
+  }
+});

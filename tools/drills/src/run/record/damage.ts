@@ -56,20 +56,22 @@ export function findReplayedDamage({ visit }: DraftStep, replayed: readonly Obse
 }
 
 /**
- * Whether a request without an id deletes a table, or deletes what its Scan without a filter has found. It then also
- * deletes the items of concurrent users, whoever has created the recorded ones.
+ * Whether a request deletes a table, or deletes what its Scan without a filter has found, and has no id that names the
+ * table or a deleted key. It then also deletes the items of concurrent users, whoever has created the recorded ones.
  */
 function emptiesTable(visit: Visit, calls: readonly ObservedCall[] = []): boolean {
-  if (idsOf(visit).length > 0) return false;
-  if (visit.calls?.some(({ name }) => name.startsWith("DeleteTable "))) return true;
+  const withIds = { ...visit, fields: idsOf(visit) };
+  const isNamed = (table: string): boolean =>
+    isNamedBy({ action: "Delete", outcome: "present", keyValues: [table.toLowerCase()] }, withIds);
+  const deletedTables = visit.calls?.flatMap(({ name }) => /^DeleteTable on (.+)/.exec(name)?.[1] ?? []) ?? [];
+  if (!deletedTables.every(isNamed)) return true;
+  const deletions = effectsOf(calls).filter(({ action }) => action === "Delete");
+  if (deletions.some((each) => isNamedBy(each, withIds))) return false;
   const scans = new Set(visit.calls?.filter(({ values }) => values === "").map(({ name }) => name));
-  return effectsOf(calls).some(
-    (each) =>
-      each.action === "Delete" &&
-      each.outcome === "present" &&
-      scans.has(`Scan on ${each.item?.split(" ")[0]}`) &&
-      !isNamedBy(each, visit),
-  );
+  return deletions.some((each) => {
+    const table = each.item?.split(" ")[0] ?? "";
+    return each.outcome === "present" && scans.has(`Scan on ${table}`) && !isNamed(table) && !isNamedBy(each, visit);
+  });
 }
 
 function idsOf({ fields }: Visit): Visit["fields"] {

@@ -8,6 +8,8 @@ export interface CallsResult extends Judged, CallsProgress {
   readonly problems: readonly DrillProblem[];
   /** The problems that exist unless a response with a status of success has reported its error. */
   readonly undecided?: readonly DrillProblem[];
+  /** The attributes, as "Table.attribute", whose higher value was accepted as that of a version or a sequence. */
+  readonly higherVersions?: readonly string[];
   /** A sentence for each suspicion that fails nothing. */
   readonly warnings: readonly string[];
 }

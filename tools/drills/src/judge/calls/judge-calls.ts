@@ -3,6 +3,7 @@
 import { durationText } from "@azimuth/foundation/text/durations.ts";
 import { stoppedText } from "../../evidence/no-verdict.ts";
 import type { CallsHistory, LostInstance } from "../../evidence/samples/calls-history.ts";
+import { findHigherVersions } from "../../measure/samples/compare-items.ts";
 import { deadServerAdvice } from "../../measure/users/absent-instances.ts";
 import { countsUnderOverload } from "../../rules/apply-rules.ts";
 import { stalledPercentMax } from "../../spec/thresholds.ts";
@@ -19,11 +20,21 @@ export function judgeCalls(history: CallsHistory, trials = history.trials): Call
   const { problems, warnings, undecided, unrepeated } = findings;
   let result: CallsResult = { problems, warnings, ...progress, seed, durationMs };
   if (undecided.length > 0) result = { ...result, undecided };
+  const higherVersions = higherVersionsIn(history);
+  if (higherVersions.length > 0) result = { ...result, higherVersions };
   if (unrepeated !== undefined) result = { gap: { message: unrepeated }, ...result };
   if (lostInstance !== undefined) result = withLostInstance(result, lostInstance);
   if (progress.routes.length > 0) result = withOverload(result, history.machine);
   if (history.interference !== undefined) result = withInterference(result, history.interference);
   return isStopped ? { ...result, gap: { message: stoppedText } } : result;
+}
+
+/** Leaves out the races of two users, whose items are not compared. */
+function higherVersionsIn({ trials }: CallsHistory): readonly string[] {
+  const names = trials
+    .filter(({ rival }) => rival?.kind !== "user" && rival?.kind !== "claim")
+    .flatMap(({ references, sample }) => findHigherVersions(references, sample));
+  return [...new Set(names)].sort();
 }
 
 /** Interference may have caused any problem or gap. A run that has neither still passes. */

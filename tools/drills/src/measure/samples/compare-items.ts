@@ -25,21 +25,7 @@ const digitsMax = 9;
 /** Returns undefined if the items are as usual, or are not known. */
 export function compareItems(references: readonly Sample[], sample: Sample): ItemComparison | undefined {
   if (![sample, ...references].every(hasKnownChanges)) return undefined;
-  const versions = new Set(
-    references.flatMap((each) => [
-      ...findVersions(
-        each.calls.map(({ call }) => call),
-        "name",
-        lastOf(each).ended,
-      ),
-      ...sequencesOf(each),
-    ]),
-  );
-  const model = new DataModel(references.map(relativeChangesOf), {
-    naming: "name",
-    workers: 1,
-    isVersion: versionTest(versions, {}),
-  });
+  const model = modelOf(references, versionsOf(references));
   const changes = relativeChangesOf(sample);
   const { anomalies } = model.compare(changes);
   const [first, ...others] = anomalies.length === 0 ? [] : model.differences(changes);
@@ -57,6 +43,42 @@ export function compareItems(references: readonly Sample[], sample: Sample): Ite
     isInAmount: anomalies.some((name) => /^(count|sum) /.test(name)),
     isUnchanged: changes.every(({ table }) => table.name !== first.table),
   };
+}
+
+/** Returns the versions and sequences, as "Table.attribute", whose higher value `compareItems` accepts. */
+export function findHigherVersions(references: readonly Sample[], sample: Sample): readonly string[] {
+  const versions = versionsOf(references);
+  if (versions.size === 0 || ![sample, ...references].every(hasKnownChanges)) return [];
+  const changes = relativeChangesOf(sample);
+  // A race may end like either order of its requests.
+  const [closest] = [...Map.groupBy(references, ({ order }) => order).values()]
+    .map((own) => modelOf(own, versions).compare(changes))
+    .toSorted(
+      (one, other) =>
+        one.anomalies.length - other.anomalies.length || one.higherCounters.length - other.higherCounters.length,
+    );
+  return closest?.higherCounters ?? [];
+}
+
+function versionsOf(references: readonly Sample[]): ReadonlySet<string> {
+  return new Set(
+    references.flatMap((each) => [
+      ...findVersions(
+        each.calls.map(({ call }) => call),
+        "name",
+        lastOf(each).ended,
+      ),
+      ...sequencesOf(each),
+    ]),
+  );
+}
+
+function modelOf(references: readonly Sample[], versions: ReadonlySet<string>): DataModel {
+  return new DataModel(references.map(relativeChangesOf), {
+    naming: "name",
+    workers: 1,
+    isVersion: versionTest(versions, {}),
+  });
 }
 
 export function hasKnownChanges({ calls }: Sample): boolean {

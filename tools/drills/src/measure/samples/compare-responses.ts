@@ -14,8 +14,17 @@ import { Norm, type Difference } from "../routes/differences.ts";
 export const statusPath = "(status)";
 const lineLengthMax = 80;
 
+interface CompareOptions {
+  /** Whether DynamoDB's response was a success, after which a page must not show a row more often than usual. */
+  readonly isLegalResponse?: boolean;
+}
+
 /** Compares the last responses. Losses come first, and additions last. */
-export function compareResponses(references: readonly Sample[], sample: Sample): readonly Difference[] {
+export function compareResponses(
+  references: readonly Sample[],
+  sample: Sample,
+  options: CompareOptions = {},
+): readonly Difference[] {
   const [usual = "", ...others] = new Set(references.map(headOf));
   const found = headOf(sample);
   const { status } = lastOf(sample);
@@ -27,14 +36,18 @@ export function compareResponses(references: readonly Sample[], sample: Sample):
     const hasFoundItem = status === 200 && usualStatus === 201;
     if (!hasFoundItem) return [{ path: statusPath, kind: "loss", found, usual }];
   }
-  return compareBodies(references, sample);
+  return compareBodies(references, sample, options);
 }
 
-export function compareBodies(references: readonly Sample[], sample: Sample): readonly Difference[] {
+export function compareBodies(
+  references: readonly Sample[],
+  sample: Sample,
+  options: CompareOptions = {},
+): readonly Difference[] {
   const all = [sample, ...references];
   if (all.some((each) => lastOf(each).isCut)) return [];
   const documents = all.map((each) => parseJson(lastOf(each).body));
-  if (documents.includes(undefined)) return comparePages(references, sample);
+  if (documents.includes(undefined)) return comparePages(references, sample, options);
   const [own = {}, ...facts] = all.map((each, position) => factsOf(documents[position], optionsOf(each)));
   const order = ["loss", "value", "added"];
   return new Norm(facts)
@@ -76,15 +89,21 @@ function headOf(sample: Sample): string {
 
 /** Returns the lines or elements of a body that the references have and the sample lacks, and the reverse. */
 export function compareLines(references: readonly Sample[], sample: Sample): ReturnType<OutputModel["compare"]> {
-  const linesOf = (each: Sample): string =>
-    generalized(lastOf(each).body, optionsOf(each))
-      .replaceAll(/[\w.=-]{32,}/g, "{token}")
-      .replaceAll(/<(?!\/)/g, "\n<");
   return new OutputModel(references.map(linesOf)).compare(linesOf(sample));
 }
 
-function comparePages(references: readonly Sample[], sample: Sample): readonly Difference[] {
-  const { missing, additional } = compareLines(references, sample);
+function linesOf(sample: Sample): string {
+  return generalized(lastOf(sample).body, optionsOf(sample))
+    .replaceAll(/[\w.=-]{32,}/g, "{token}")
+    .replaceAll(/<(?!\/)/g, "\n<");
+}
+
+function comparePages(
+  references: readonly Sample[],
+  sample: Sample,
+  { isLegalResponse }: CompareOptions,
+): readonly Difference[] {
+  const { missing, additional, repeated } = compareLines(references, sample);
   const clearest = (lines: readonly string[]): string => lines.find((line) => /(^|>)[^<]/.test(line)) ?? lines[0] ?? "";
   const quoted = (lines: readonly string[], others: readonly string[]): string =>
     lines.length === 0
@@ -98,10 +117,21 @@ function comparePages(references: readonly Sample[], sample: Sample): readonly D
     usual: quoted(missing, additional),
     isUsuallyList,
   };
+  const rows = isLegalResponse ? duplicatesAmong(repeated, sample) : [];
+  const repetition = { ...difference, found: `a further ${quoted(rows, [])}`, usual: "nothing", isUsuallyList: true };
   return [
     ...(missing.length > 0 ? [{ ...difference, kind: "loss" } as const] : []),
+    ...(rows.length > 0 ? [{ ...repetition, kind: "value" } as const] : []),
     ...(links.length > 0 ? [{ ...difference, kind: "added" } as const] : []),
   ];
+}
+
+/** Returns the lines with content that the body has twice. A notice may share its markup with the usual lines. */
+function duplicatesAmong(lines: readonly string[], sample: Sample): readonly string[] {
+  const copiesByLine = Map.groupBy(linesOf(sample).split("\n"), (line) => line.trim());
+  return lines.filter(
+    (line) => /(^|>)\s*[^<\s]|\b(href|src|value)=/.test(line) && (copiesByLine.get(line)?.length ?? 0) > 1,
+  );
 }
 
 function optionsOf(sample: Sample): FactOptions {

@@ -40,6 +40,7 @@ export function compareSample(trial: FaultTrial, timeoutMs: number): ComparedSam
   if (faulty === undefined) return undefined;
   const [[first], last] = [sample.attempts, lastOf(sample)];
   const hasSucceeded = last.failure === null && last.status < 500;
+  const isLegalResponse = fault === "stale-read" || fault === "short-page" || fault === "partial-batch";
   const orders = rival === undefined || rival.kind === "user" ? undefined : compareOrders(trial);
   return {
     ...trial,
@@ -49,11 +50,11 @@ export function compareSample(trial: FaultTrial, timeoutMs: number): ComparedSam
     faulty,
     first,
     last,
-    isLegalResponse: fault === "stale-read" || fault === "short-page" || fault === "partial-batch",
+    isLegalResponse,
     isRepeated: sample.attempts.length > 1,
     orders,
     items: rival ? orders?.items : compareItems(references, sample),
-    differences: hasSucceeded && !rival ? compareResponses(references, sample) : [],
+    differences: hasSucceeded && !rival ? compareResponses(references, sample, { isLegalResponse }) : [],
   };
 }
 

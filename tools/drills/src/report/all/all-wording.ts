@@ -175,9 +175,12 @@ export function limitsOf(all: AllResult): readonly string[] {
   ];
 }
 
-/** Returns a sentence for each thing that no fault of the scenario `calls` tries. */
+/** Returns a sentence for each thing that no fault of the scenario `calls` tries, or that it assumes. */
 function describeOmissions({ calls }: ScenarioResult): readonly string[] {
-  const routes = calls?.routes ?? [];
+  const { routes = [], higherVersions = [] } = calls ?? {};
+  const versions =
+    `The scenario \`calls\` accepted a higher value than usual in ${higherVersions.join(", ")}, as in a version or a ` +
+    "sequence number. If such an attribute is a count or an amount, a request was counted twice.";
   const assumption =
     "The scenario `calls` assumes that a user repeats a failed request. It did not check what a request " +
     "leaves otherwise, or the body of the response to a repeated write.";
@@ -197,6 +200,7 @@ function describeOmissions({ calls }: ScenarioResult): readonly string[] {
       routes.flatMap(({ route, lacksRetry }) => (lacksRetry ? route : [])),
       (names) => `The scenario \`calls\` did not check a retry in ${names}: the SDK sent none after a lost response.`,
     ),
+    ...(higherVersions.length > 0 ? [versions] : []),
     ...(routes.some(({ writes }) => writes) ? [assumption] : []),
     ...(routes.length > 0 ? [bounds] : []),
   ];

@@ -1,5 +1,5 @@
 // Builds the Java agent (../../hooks/java) with the user's JDK. JAVA_TOOL_OPTIONS loads it into every JVM of a command,
-// where it serves fault search, the stacks of a drill and `--redirect`.
+// where it serves fault search, the stacks of a drill, `--redirect` and the refusal of outside hosts.
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { hooksFolder } from "../guard/real-hooks.ts";

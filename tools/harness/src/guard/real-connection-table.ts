@@ -1,10 +1,12 @@
 // Lists the connections of this machine to hosts outside the private networks, each with the guard of its process. It
-// reads /proc on Linux, and asks `lsof` and `ps` on other systems. Nothing blocks, because a drill measures latency in
-// this process, and a connection's owner is looked up only once.
+// reads /proc on Linux, and asks `netstat` on Windows, and `lsof` and `ps` on other systems. Nothing blocks, because a
+// drill measures latency in this process, and a connection's owner is looked up only once.
 import { execFile } from "node:child_process";
 import { readdir, readFile, readlink } from "node:fs/promises";
+import { join } from "node:path";
 import { connectionsIn, type TcpConnection } from "@azimuth/foundation/tls/real-tcp-table.ts";
 import { isOutsideHost, plainHost } from "../../hooks/node/aws-hosts.cjs";
+import type { ProcessTree } from "../programs/program.ts";
 
 export interface OutsideConnection extends Pick<TcpConnection, "address" | "port" | "localPort"> {
   /** The socket's inode, or the id of its process. */
@@ -18,6 +20,8 @@ export type ListConnections = (earlier: readonly OutsideConnection[]) => Promise
 
 /** The guard of each running program, by its process group. A process that sets its title hides its variables. */
 export const guardByGroup = new Map<number, string | undefined>();
+/** The same by the program's tree, for Windows, which shows no process's variables. */
+export const guardByTree = new Map<ProcessTree, string | undefined>();
 
 const toolTimeoutMs = 5_000;
 const toolBytesMax = 64 << 20;
@@ -49,7 +53,7 @@ export const listFromLsof: ListConnections = async (earlier) => {
   for (const lines of (await outputOf("lsof", "-nPw", "-iTCP", "-sTCP:ESTABLISHED", "-Fpgn")).split(/^p/m)) {
     const [, owner = "", group] = /^(\d+)\ng(\d+)/.exec(lines) ?? [];
     for (const [, localPort, host = "", port] of lines.matchAll(/^n.*:(\d+)->(.+):(\d+)$/gm)) {
-      const address = plainHost(host).replace(/^::ffff:(?=\d+\.)/, "");
+      const address = plainAddress(host);
       if (!isOutside(address)) continue;
       if (!guardByOwner.has(owner)) guardByOwner.set(owner, guardOf(await outputOf("ps", "eww", "-p", owner), group));
       found.push({ address, port: Number(port), localPort: Number(localPort), owner, guard: guardByOwner.get(owner) });
@@ -57,6 +61,31 @@ export const listFromLsof: ListConnections = async (earlier) => {
   }
   return found;
 };
+
+export const listFromNetstat: ListConnections = async () => {
+  const netstat = join(process.env["SystemRoot"] ?? "C:\\Windows", "System32", "netstat.exe");
+  const open = outsideInNetstat(await outputOf(netstat, "-ano"));
+  const guardByOwner = new Map<string, string | undefined>();
+  for (const [tree, guard] of guardByTree) {
+    for (const pid of tree.listMembers?.() ?? []) guardByOwner.set(String(pid), guard);
+  }
+  return open.map((each) => ({ ...each, guard: guardByOwner.get(each.owner) }));
+};
+
+/** Parses the output of Windows's `netstat -ano`, whose columns are the protocol, both ends, the state and the PID. */
+export function outsideInNetstat(output: string): readonly Omit<OutsideConnection, "guard">[] {
+  const rows = output.matchAll(/^ *TCP +\S+:(\d+) +(\S+):(\d+) +(.+?) +(\d+)\s*$/gm);
+  return [...rows].flatMap(([, localPort, host = "", port, state = "", owner = ""]) => {
+    // Windows translates the states, so a connection counts unless it is known to be opening or closing.
+    const isOpen = owner !== "0" && !/_|^CLOS/.test(state);
+    const address = plainAddress(host);
+    return isOpen && isOutside(address) ? [{ address, port: Number(port), localPort: Number(localPort), owner }] : [];
+  });
+}
+
+function plainAddress(host: string): string {
+  return plainHost(host).replace(/^::ffff:(?=\d+\.)/, "");
+}
 
 function isOutside(address: string): boolean {
   return isOutsideHost(address, address, []);
@@ -81,7 +110,7 @@ async function numberedFilesIn(folder: string): Promise<readonly string[]> {
   return (await readdir(folder).catch(() => [])).filter((name) => /^\d+$/.test(name));
 }
 
-/** Both programs exit with 1 if they have found nothing. */
+/** `lsof` and `ps` exit with 1 if they have found nothing. */
 function outputOf(program: string, ...words: string[]): Promise<string> {
   const env = { PATH: "/bin:/usr/bin:/usr/sbin", LC_ALL: "C" };
   return new Promise((resolve, reject: (error: Error) => void) => {

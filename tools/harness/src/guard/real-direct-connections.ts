@@ -1,11 +1,11 @@
 // Notices a guarded program that reaches an outside host past the hooks and the proxy, as a native database driver or a
-// JVM's mail client does. The guard cannot refuse such a connection, so its caller stops repeating the program's calls.
+// mail client in Go does. The guard cannot refuse such a connection, so its caller stops repeating the program's calls.
 // One reading of the machine's connections serves all guards of this process.
 import { lookup } from "node:dns/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isOutsideHost } from "../../hooks/node/aws-hosts.cjs";
 import type { DirectConnection } from "./outside-hosts.ts";
-import { listFromLsof, listFromProc, type OutsideConnection } from "./real-connection-table.ts";
+import { listFromLsof, listFromNetstat, listFromProc, type OutsideConnection } from "./real-connection-table.ts";
 
 export interface Watch {
   /** The guard's folder. */
@@ -22,15 +22,16 @@ const watches = new Set<Watch>();
 let isChecking = false;
 let hasWarned = false;
 
-/** Returns a function that ends the watch. Windows shows no process's environment, so nothing is found there. */
+/** Returns a function that ends the watch. */
 export function watchDirectConnections(watch: Watch): () => void {
-  if (process.platform !== "win32" && !watch.allowed.has("*")) watches.add(watch);
+  if (!watch.allowed.has("*")) watches.add(watch);
   if (!isChecking) void checkWhileWatched();
   return () => void watches.delete(watch);
 }
 
 async function checkWhileWatched(): Promise<void> {
-  const list = process.platform === "linux" ? listFromProc : listFromLsof;
+  const { platform } = process;
+  const list = platform === "linux" ? listFromProc : platform === "win32" ? listFromNetstat : listFromLsof;
   let connections: readonly OutsideConnection[] = [];
   isChecking = true;
   while (watches.size > 0) {

@@ -59,6 +59,8 @@ export interface RunningProgram {
 
 /** A program and every process that it has started. */
 export interface ProcessTree {
+  /** Returns the ids of the processes. Only a job object of Windows lists them. */
+  listMembers?(): readonly number[];
   /** On Windows every signal kills, because a console program cannot be asked to exit. */
   signal(signal: ProgramSignal): void;
   hasMembers(): boolean;

@@ -26,6 +26,8 @@ const closeHandle: (handle: Handle) => number = kernel.func("int CloseHandle(voi
 const limits = { kind: 9, bytes: 144, flagsOffset: 16 };
 /** The same for JOBOBJECT_BASIC_ACCOUNTING_INFORMATION. */
 const accounting = { kind: 1, bytes: 48, activeProcessesOffset: 40 };
+/** The same for JOBOBJECT_BASIC_PROCESS_ID_LIST, with room for 4,095 ids. */
+const idList = { kind: 3, bytes: 32_768, countOffset: 4, idsOffset: 8, idBytes: 8 };
 const killOnJobClose = 0x2000;
 /** PROCESS_SET_QUOTA and PROCESS_TERMINATE, which an assignment requires. */
 const assignmentRights = 0x0101;
@@ -47,6 +49,12 @@ export function createJobObject(pid: number): ProcessTree | undefined {
     signal() {
       if (job !== null) terminateJob(job, 1);
       close();
+    },
+    listMembers() {
+      const list = Buffer.alloc(idList.bytes);
+      if (job === null || queryInformation(job, idList.kind, list, idList.bytes, null) === 0) return [];
+      const length = list.readUInt32LE(idList.countOffset);
+      return Array.from({ length }, (_, index) => list.readUInt32LE(idList.idsOffset + index * idList.idBytes));
     },
     hasMembers() {
       if (job === null) return false;

@@ -41,6 +41,7 @@ export function trackTree(child: ChildProcess, pid: number, options: TreeOptions
     unwatch(lineage);
   };
   const tracked: ProcessTree = {
+    listMembers: () => tree.listMembers?.() ?? [],
     hasMembers() {
       if (trees.has(tracked) && !tree.hasMembers()) forget();
       return trees.has(tracked);

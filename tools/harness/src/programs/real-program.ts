@@ -3,7 +3,7 @@
 import { spawn, type ChildProcess, type SpawnOptions } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { join } from "node:path";
-import { guardByGroup } from "../guard/real-connection-table.ts";
+import { guardByGroup, guardByTree } from "../guard/real-connection-table.ts";
 import { hooksFolder } from "../guard/real-hooks.ts";
 import { markerVariable } from "./descendants.ts";
 import { commandText, type ProgramExit, type ProgramSpec, type RunningProgram } from "./program.ts";
@@ -28,9 +28,13 @@ export function startRealProgram(spec: ProgramSpec): RunningProgram {
     return notStarted("Windows refused a job object, without which the program could not be stopped");
   }
   const { pid } = child;
-  if (pid !== undefined) {
+  if (pid !== undefined && tree !== undefined) {
     guardByGroup.set(pid, spec.environment["AZIMUTH_GUARD"]);
-    child.once("exit", () => guardByGroup.delete(pid));
+    guardByTree.set(tree, spec.environment["AZIMUTH_GUARD"]);
+    child.once("exit", () => {
+      guardByGroup.delete(pid);
+      guardByTree.delete(tree);
+    });
   }
   /** Windows reports a killed process as one that exited with a code. */
   let killedBy: string | undefined;

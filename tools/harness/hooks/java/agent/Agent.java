@@ -42,6 +42,7 @@ public final class Agent {
 
   /** Installs the adapters. The argument is the folder of their sources. */
   public static void premain(String sources, Instrumentation instrumentation) {
+    OutsideHosts.install(sources, instrumentation);
     if (IS_SEARCHING) {
       // Here the search judges by results, not by the exit code, so Maven can go on to its other tests.
       if (Channel.SELECTION != null || System.getenv("AZIMUTH_KEEP_GOING") != null) {

@@ -7,10 +7,11 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.lang.reflect.Modifier;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 
 /**
- * Renames one method of a class file, and adds a method of the old name that calls it between two hooks. No existing
- * code changes. The format is chapter 4 of the JVM specification; the JDK has no public API for it before version 24.
+ * Adds hooks to one method of a class file. The format is chapter 4 of the JVM specification; the JDK has no public API
+ * for it before version 24.
  */
 final class ClassFile {
 
@@ -21,6 +22,7 @@ final class ClassFile {
     CLASS = 7,
     STRING = 8,
     METHOD = 10,
+    INTERFACE_METHOD = 11,
     NAME_AND_TYPE = 12;
   private static final int[] CONSTANT_BYTES_BY_TAG = { 0, 0, 0, 4, 4, 8, 8, 2, 2, 4, 4, 4, 4, 0, 0, 3, 2, 4, 4, 2, 2 };
   private static final int ACONST_NULL = 0x01,
@@ -34,8 +36,10 @@ final class ClassFile {
     ARETURN = 0xb0,
     CHECKCAST = 0xc0;
   private static final int RETURN = 0xb1,
+    INVOKEVIRTUAL = 0xb6,
     INVOKESPECIAL = 0xb7,
     INVOKESTATIC = 0xb8,
+    INVOKEINTERFACE = 0xb9,
     ATHROW = 0xbf;
   private static final int SAME_LOCALS_1_STACK_ITEM_EXTENDED = 247,
     ITEM_OBJECT = 7;
@@ -43,6 +47,7 @@ final class ClassFile {
   private final ByteBuffer input;
   private final String[] texts;
   private final Output addedConstants = new Output();
+  private final int poolEnd;
   private int constantCount;
   private int position = POOL_COUNT_OFFSET;
 
@@ -60,20 +65,19 @@ final class ClassFile {
       }
       position += length;
     }
+    poolEnd = position;
   }
 
-  /** Wraps "package/Class.method", which must be an instance method that takes and returns only objects, if any. */
+  /**
+   * Renames "package/Class.method", and adds a method of the old name that calls it between two hooks. It must be an
+   * instance method that takes and returns only objects, if any.
+   */
   byte[] withHooks(String method) throws IOException {
-    int poolEnd = position;
     int thisClass = input.getChar(poolEnd + 2);
-    int interfaceCount = input.getChar(poolEnd + 6);
-    position += 8 + 2 * interfaceCount;
-    for (int fields = readShort(); fields > 0; fields--) {
-      skipMember();
-    }
+    skipToMethods();
     int methodsStart = position;
     String name = method.substring(method.indexOf('.') + 1);
-    int start = findMethod(name);
+    int start = findMethod(name, 0, "\\((L[^;]+;)*\\)(V|L.+)");
     String type = texts[input.getChar(start + 4)];
     String newName = name + "$azimuth";
     Output code = wrapperCode(method, methodConstant(thisClass, newName, type), type);
@@ -81,23 +85,67 @@ final class ClassFile {
 
     input.putChar(start, (char) Modifier.PRIVATE).putChar(start + 2, (char) text(newName));
     input.putChar(methodsStart, (char) (input.getChar(methodsStart) + 1));
+    return replaced(start, start, wrapper);
+  }
+
+  /**
+   * Makes a static method of the JDK first pass its second argument to a new instance of a Consumer. The class must
+   * have no branches. The JDK's classes cannot link to the agent's, so the code asks the system class loader.
+   */
+  byte[] withCheck(String name, Class<?> consumer) throws IOException {
+    skipToMethods();
+    int attribute = findMethod(name, Modifier.STATIC, "\\(L[^;]+;L.+") + 8;
+    int codeStart = attribute + 14;
+    if (!"Code".equals(texts[input.getChar(attribute)]) || Arrays.asList(texts).contains("StackMapTable")) {
+      throw new IOException("the method has an unknown form");
+    }
+    int loader = constant(CLASS, text("java/lang/ClassLoader"));
+    int type = constant(CLASS, text("java/util/function/Consumer"));
+    int accept = constant(NAME_AND_TYPE, text("accept"), text("(Ljava/lang/Object;)V"));
+    int newInstance = methodConstant(constant(CLASS, text("java/lang/Class")), "newInstance", "()Ljava/lang/Object;");
+    Output code = new Output()
+      .tagged(INVOKESTATIC, methodConstant(loader, "getSystemClassLoader", "()Ljava/lang/ClassLoader;"))
+      .tagged(LDC_W, constant(STRING, text(consumer.getName())))
+      .tagged(INVOKEVIRTUAL, methodConstant(loader, "loadClass", "(Ljava/lang/String;)Ljava/lang/Class;"))
+      .tagged(INVOKEVIRTUAL, newInstance)
+      .tagged(CHECKCAST, type)
+      .bytes(ALOAD_1)
+      .tagged(INVOKEINTERFACE, constant(INTERFACE_METHOD, type, accept))
+      .bytes(2, 0);
+    code.write(input.array(), codeStart, input.getInt(codeStart - 4));
+    int stackMax = Math.max(2, input.getChar(attribute + 6));
+    Output body = new Output().shorts(stackMax, input.getChar(attribute + 8)).withLength(code).shorts(0, 0);
+    return replaced(attribute + 2, attribute + 6 + input.getInt(attribute + 2), new Output().withLength(body));
+  }
+
+  /** Returns the class file with the added constants, and with new content for a range of its bytes. */
+  private byte[] replaced(int start, int end, Output content) throws IOException {
     input.putChar(POOL_COUNT_OFFSET, (char) constantCount);
     Output result = new Output();
     result.write(input.array(), 0, poolEnd);
     addedConstants.writeTo(result);
     result.write(input.array(), poolEnd, start - poolEnd);
-    wrapper.writeTo(result);
-    result.write(input.array(), start, input.capacity() - start);
+    content.writeTo(result);
+    result.write(input.array(), end, input.capacity() - end);
     return result.toByteArray();
   }
 
-  private int findMethod(String name) throws IOException {
+  private void skipToMethods() {
+    int interfaceCount = input.getChar(poolEnd + 6);
+    position = poolEnd + 8 + 2 * interfaceCount;
+    for (int fields = readShort(); fields > 0; fields--) {
+      skipMember();
+    }
+  }
+
+  /** Takes as the kind Modifier.STATIC, or 0 for an instance method. */
+  private int findMethod(String name, int kind, String typePattern) throws IOException {
     for (int methods = readShort(); methods > 0; methods--) {
-      boolean hasInstanceCode = (input.getChar(position) & (Modifier.STATIC | Modifier.ABSTRACT)) == 0;
+      boolean isOfKind = (input.getChar(position) & (Modifier.STATIC | Modifier.ABSTRACT)) == kind;
       if (
-        hasInstanceCode &&
+        isOfKind &&
         texts[input.getChar(position + 2)].equals(name) &&
-        texts[input.getChar(position + 4)].matches("\\((L[^;]+;)*\\)(V|L.+)")
+        texts[input.getChar(position + 4)].matches(typePattern)
       ) {
         return position;
       }

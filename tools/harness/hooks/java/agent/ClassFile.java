@@ -114,7 +114,10 @@ final class ClassFile {
       .bytes(2, 0);
     code.write(input.array(), codeStart, input.getInt(codeStart - 4));
     int stackMax = Math.max(2, input.getChar(attribute + 6));
-    Output body = new Output().shorts(stackMax, input.getChar(attribute + 8)).withLength(code).shorts(0, 0);
+    Output body = new Output()
+      .shorts(stackMax, input.getChar(attribute + 8))
+      .withLength(code)
+      .shorts(0, 0);
     return replaced(attribute + 2, attribute + 6 + input.getInt(attribute + 2), new Output().withLength(body));
   }
 

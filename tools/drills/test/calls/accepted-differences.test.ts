@@ -80,7 +80,7 @@ for (const [format, render] of Object.entries(renderers)) {
           return [200, hasNotice ? `${body}<ul><li>Loaded in parts</li></ul>` : body];
         },
       });
-      assert.deepEqual([problems.map(({ kind }) => kind), gap], [repeatsRows ? ["ignored-page"] : [], undefined]);
+      assert.deepEqual([problems.map(({ kind }) => kind), gap], [repeatsRows ? ["changed-response"] : [], undefined]);
     });
   }
 }

@@ -91,3 +91,11 @@ export function raceDamageOf(compared: ComparedSample): ItemComparison | undefin
   const { found, usual } = countSuccesses(compared);
   return compared.items?.isInAmount === true && found >= usual ? compared.items : undefined;
 }
+
+/** Returns whether a list of the response has more rows than usual, and nothing is missing. */
+export function hasSurplusRows({ differences }: ComparedSample): boolean {
+  return (
+    differences.some(({ kind, isUsuallyList }) => kind === "value" && isUsuallyList) &&
+    differences.every(({ kind }) => kind !== "loss")
+  );
+}

@@ -1,6 +1,8 @@
 // A request has got another response than its route does in the steady state, and no other rule has seen why.
+import { startsAtCursor } from "@azimuth/problems/faults/pages.ts";
 import { placesOf, type WrongRequest } from "../../../measure/failures/wrong-request.ts";
-import { defineRule, type Diagnosis } from "../../rule.ts";
+import { hasSurplusRows, type ComparedSample } from "../../../measure/samples/compared-sample.ts";
+import { defineRule, type Diagnosis, type SampleDiagnosis } from "../../rule.ts";
 
 defineRule({
   kind: "changed-response",
@@ -14,7 +16,17 @@ defineRule({
   recheckNeeds: [],
   ignoreTypes: [],
   fromSymptom: { wrong: (request) => ofRepeatedWrite(request) ?? describe(request) },
+  fromSample: { "wrong after short page": repeatsRows },
 });
+
+function repeatsRows(compared: ComparedSample): SampleDiagnosis | undefined {
+  const { sample, route } = compared;
+  if (!hasSurplusRows(compared) || !sample.calls.some(({ call }) => startsAtCursor(call))) return undefined;
+  return {
+    subject: [route],
+    fix: "The result has more rows if it is read in several pages. Add the items of each page to it exactly once.",
+  };
+}
 
 /** A repeated write may rightly be told that it has been seen before, so this is only ever the advice of a warning. */
 function ofRepeatedWrite(request: WrongRequest): Diagnosis | undefined {

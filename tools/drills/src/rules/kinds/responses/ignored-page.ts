@@ -5,7 +5,7 @@ import { hasOneItem, isFiltered, namesWholeKey, startsAtCursor } from "@azimuth/
 import { isAcknowledged, lacksOnlyContent, lastOf, type Sample } from "../../../evidence/samples/sample.ts";
 import { changesOf } from "../../../measure/samples/compare-items.ts";
 import { statusPath } from "../../../measure/samples/compare-responses.ts";
-import { firstDifferencesOf, type ComparedSample } from "../../../measure/samples/compared-sample.ts";
+import { firstDifferencesOf, hasSurplusRows, type ComparedSample } from "../../../measure/samples/compared-sample.ts";
 import { defineRule, type SampleDiagnosis } from "../../rule.ts";
 
 defineRule({
@@ -28,6 +28,7 @@ function ignoresCursor(compared: ComparedSample): SampleDiagnosis | undefined {
     faulty: { call },
   } = compared;
   const followsCursor = sample.calls.some((seen) => startsAtCursor(seen.call));
+  if (followsCursor && hasSurplusRows(compared)) return undefined;
   const leavesRestToUser = !followsCursor && passesCursorOn(compared);
   if (leavesRestToUser || !mayHaveSecondPage(compared)) return undefined;
   const cursor = call.operation === "ExecuteStatement" ? "NextToken" : "LastEvaluatedKey";

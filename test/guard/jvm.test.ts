@@ -71,7 +71,7 @@ testInNamespace("the Java agent keeps sockets away from outside hosts", import.m
   for (const allowed of [`first.example.test,${outside.host}`, "*"]) {
     test(`AZIMUTH_ALLOW_HOSTS=${allowed} allows the host`, jdk, async (context) => {
       const connect = await guardedJvm(context, allowed);
-      assert.deepEqual(await connect(true, outside.host.toUpperCase()), [["connected"], []]);
+      assert.deepEqual(await connect(true, outside.host.toUpperCase(), outside.address), [["connected"], []]);
     });
   }
 });

@@ -464,6 +464,7 @@ test("a history masks a plain password in a URL, and keeps the names and numbers
     ["decade", "100%decade", "100%xxxxx1"],
     ["password", '{"password" : "x", "a": "password"}', '{"password" : "x", "a": "xxxxxxx1"}'],
     ["1234.56", '{"price":1234.56,"a":[1234.56,"1234.56"]}', '{"price":1234.56,"a":[1234.56,"xxx1.x1"]}'],
+    ["482913", '{"password": 482913,"count":482913}', '{"password": 900001,"count":482913}'],
     ["482913", "codes [482913, 1]", "codes [900001, 1]"],
   ] as const) {
     const masked = new Pseudonyms(new Secrets(), [password]).applyToJson(JSON.stringify({ body }));

@@ -2,7 +2,7 @@
 // different ones different pseudonyms, of the same length. A secret such as "timeout" or "123456" is replaced only in
 // the application's data and output, because the same word may also name a table, an attribute or a failure.
 import { isObject, parseJson } from "@azimuth/zonal-service/traffic/json.ts";
-import { isOrdinary, segment, type Secrets } from "@azimuth/zonal-service/traffic/secrets.ts";
+import { isCredentialName, isOrdinary, segment, type Secrets } from "@azimuth/zonal-service/traffic/secrets.ts";
 import { isTerm } from "./conceal.ts";
 import { jsonWithInfinity } from "./json-infinity.ts";
 
@@ -32,8 +32,8 @@ const dataMembers = new Set([
 const jsonMembers = new Set(["input", "response", "keys", "key", "item", "pageEnd"]);
 /** The start of a word, which may follow an escape of JSON or of a URL. */
 const wordStart = /(?<=^|[^A-Za-z\d]|\\[nrt]|%[\dA-Fa-f]{2})(?<!\\(?=[nrt]))(?=([A-Za-z\d]+))/g;
-/** A string of JSON, and the colon after it if it is the name of a member. */
-const jsonString = /"[^"\\]*(?:\\.[^"\\]*)*"(\s*:)?/g;
+/** A string of JSON. If it is the name of a member, also the colon and the value, if that is a whole number. */
+const jsonString = /("[^"\\]*(?:\\.[^"\\]*)*")(?:(\s*:\s*)(\d+(?![\d.eE]))?)?/g;
 /** A password without the punctuation around it, and its first word. */
 const passwordCore = /([A-Za-z\d]+).*(?<=[A-Za-z\d])/;
 /** A shorter password would also match other data. */
@@ -102,13 +102,16 @@ export class Pseudonyms {
     return isData ? this.#withoutPasswordsInValues(rest) : rest;
   }
 
-  /** JSON keeps its numbers and the names of its members. */
+  /** JSON keeps the names of its members, and its numbers unless they have the name of a secret. */
   #withoutPasswordsInValues(text: string): string {
     const masked = this.#withoutPasswords(text);
     if (masked === text || !/^\s*[{[]/.test(text) || parseJson(text) === undefined) return masked;
-    return text.replaceAll(jsonString, (quoted, colon: string | undefined) => {
-      if (colon !== undefined) return quoted;
+    return text.replaceAll(jsonString, (_, quoted: string, colon: string | undefined, number: string | undefined) => {
       const value = JSON.parse(quoted) as string;
+      if (colon !== undefined) {
+        const digits = number ?? "";
+        return quoted + colon + (isCredentialName(value) ? this.#withoutPasswords(digits) : digits);
+      }
       const own = this.#withoutPasswordsInValues(value);
       return own === value ? quoted : JSON.stringify(own);
     });

@@ -415,9 +415,9 @@ export class ScriptRunner {
     }
     if (hasMisattributedCalls(this.#deps.log.actions)) {
       notes.push(
-        "Some actions waited without a call of their own, while calls outlasted other actions. If a queue runs " +
-          "calls in another action's context, the attempts by label or zone are unreliable. Wrap each queued " +
-          "function in AsyncResource.bind().",
+        "Some actions waited without a call of their own, while calls outlasted other actions. That is normal if " +
+          "they share a call. If a queue runs calls in another action's context, the attempts by label or zone are " +
+          "unreliable; wrap each queued function in AsyncResource.bind().",
       );
     }
     return notes;

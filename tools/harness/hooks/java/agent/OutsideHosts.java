@@ -10,8 +10,10 @@ import java.lang.instrument.ClassFileTransformer;
 import java.lang.instrument.Instrumentation;
 import java.net.ConnectException;
 import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.security.ProtectionDomain;
+import java.util.Arrays;
 import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
@@ -78,6 +80,9 @@ public final class OutsideHosts implements ClassFileTransformer, Consumer<InetAd
     if (allowedHosts.contains("\"*\"") || allowedHosts.contains('"' + host + '"') || !isRefusing()) {
       return;
     }
+    if (host.equals(address.getHostAddress()) && belongsToAllowedHost(address)) {
+      return;
+    }
     try (OutputStream events = new FileOutputStream(new File(GUARD, "events"), true)) {
       events.write(("outside " + host + "\n").getBytes(UTF_8));
     } catch (IOException | SecurityException error) {
@@ -86,6 +91,20 @@ public final class OutsideHosts implements ClassFileTransformer, Consumer<InetAd
     }
     String message = "Azimuth refused a connection to " + host + ", because it repeats this program's calls.";
     OutsideHosts.<RuntimeException>throwUnchecked(new ConnectException(message));
+  }
+
+  /** Returns whether an allowed name has this address, since a client may resolve the name before it connects. */
+  private static boolean belongsToAllowedHost(InetAddress address) {
+    for (Matcher name = Pattern.compile("\"([^\"]+)\"").matcher(allowedHosts); name.find(); ) {
+      try {
+        if (Arrays.asList(InetAddress.getAllByName(name.group(1))).contains(address)) {
+          return true;
+        }
+      } catch (UnknownHostException | SecurityException error) {
+        // This name has no address to compare.
+      }
+    }
+    return false;
   }
 
   private static boolean isRefusing() {

@@ -84,3 +84,58 @@ for (const [format, render] of Object.entries(renderers)) {
     });
   }
 }
+
+type Pages = readonly (readonly string[])[];
+
+const listOf = (names: readonly string[]): string => `<ul>${names.map((name) => `<li>${name}</li>`).join("")}</ul>`;
+const withFirstAgain = (pages: Pages): readonly string[] => [...pages, ...pages.slice(0, -1).slice(0, 1)].flat();
+const forEachPage = (html: string) => (pages: Pages) => `${listOf(pages.flat())}\n${`${html}\n`.repeat(pages.length)}`;
+
+const pageCases: readonly (readonly [string, readonly string[], (pages: Pages) => string])[] = [
+  ["a repeated link passes", [], forEachPage('<a href="/a">Reload</a>')],
+  ["a repeated icon passes", [], forEachPage('<img src="/info.svg">')],
+  ["a line for each call passes", [], forEachPage("<code>Query items</code>")],
+  ["a repeated partition key passes", [], forEachPage("<h2>list</h2>")],
+  ["a repeated link with a cursor passes", [], forEachPage('<a href="/a?after=tea">Next</a>')],
+  [
+    "a notice that names an item passes",
+    [],
+    (pages) =>
+      `${listOf(pages.flat())}\n${pages.length > 1 ? `<p>Continued after <b>${pages[0]?.at(-1)}</b></p>` : ""}`,
+  ],
+  [
+    "repeated rows between line breaks fails",
+    ["changed-response"],
+    (pages) => `<p>${withFirstAgain(pages).join("<br>")}</p>`,
+  ],
+  ["the first rows again at its end fails", ["changed-response"], (pages) => listOf(withFirstAgain(pages))],
+];
+
+for (const [name, kinds, render] of pageCases) {
+  test(`a page with ${name}`, async () => {
+    const { problems, gap } = await simulateCalls({
+      traffic: "requests: [GET /a]",
+      serve: async (own) => [200, render(await readPages(own))],
+    });
+    assert.deepEqual([problems.map(({ kind }) => kind), gap], [kinds, undefined]);
+  });
+}
+
+async function readPages(own: Instance): Promise<Pages> {
+  for (const name of own.memory["isFilled"] ? [] : ["tea", "milk", "rice"]) {
+    await own.db("PutItem", { Item: keyOf("list", name) });
+  }
+  own.memory["isFilled"] = true;
+  const pages: string[][] = [];
+  let page: Document = {};
+  do {
+    page = await own.db("Query", {
+      KeyConditionExpression: "pk = :pk",
+      ExpressionAttributeValues: { ":pk": { S: "list" } },
+      ConsistentRead: true,
+      ExclusiveStartKey: page["LastEvaluatedKey"],
+    });
+    pages.push(page["Items"].map((item: Document) => item["sk"].S));
+  } while (page["LastEvaluatedKey"] !== undefined);
+  return pages;
+}

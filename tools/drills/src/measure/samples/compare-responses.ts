@@ -1,13 +1,14 @@
 // Compares a whole response with those that the same step got without a fault: the target of a redirect, each member
 // of JSON, and each element of a page.
-import { digest, shortened } from "@azimuth/harness/data/item.ts";
+import { canonical, digest, shortened, valuesIn, type Item } from "@azimuth/harness/data/item.ts";
+import { itemsIn } from "@azimuth/problems/calls/responses.ts";
 import { textAtDifference } from "@azimuth/problems/compare/at-difference.ts";
 import { OutputModel } from "@azimuth/problems/compare/output-model.ts";
 import { withoutGenerated } from "@azimuth/problems/compare/value-forms.ts";
 import { factsOf, generalized, isIncomplete, type FactOptions } from "@azimuth/zonal-service/traffic/facts.ts";
 import { parseJson } from "@azimuth/zonal-service/traffic/json.ts";
 import { isCredentialName } from "@azimuth/zonal-service/traffic/secrets.ts";
-import { lastOf, type Sample } from "../../evidence/samples/sample.ts";
+import { callText, lastOf, type Sample, type SeenCall } from "../../evidence/samples/sample.ts";
 import { Norm, type Difference } from "../routes/differences.ts";
 
 /** The path of a difference in the status, or in the target of a redirect. */
@@ -93,9 +94,11 @@ export function compareLines(references: readonly Sample[], sample: Sample): Ret
 }
 
 function linesOf(sample: Sample): string {
-  return generalized(lastOf(sample).body, optionsOf(sample))
-    .replaceAll(/[\w.=-]{32,}/g, "{token}")
-    .replaceAll(/<(?!\/)/g, "\n<");
+  return masked(lastOf(sample).body, sample).replaceAll(/<(?!\/)/g, "\n<");
+}
+
+function masked(text: string, sample: Sample): string {
+  return generalized(text, optionsOf(sample)).replaceAll(/[\w.=-]{32,}/g, "{token}");
 }
 
 function comparePages(
@@ -103,7 +106,7 @@ function comparePages(
   sample: Sample,
   { isLegalResponse }: CompareOptions,
 ): readonly Difference[] {
-  const { missing, additional, repeated } = compareLines(references, sample);
+  const { missing, additional } = compareLines(references, sample);
   const clearest = (lines: readonly string[]): string => lines.find((line) => /(^|>)[^<]/.test(line)) ?? lines[0] ?? "";
   const quoted = (lines: readonly string[], others: readonly string[]): string =>
     lines.length === 0
@@ -117,21 +120,71 @@ function comparePages(
     usual: quoted(missing, additional),
     isUsuallyList,
   };
-  const rows = isLegalResponse ? duplicatesAmong(repeated, sample) : [];
+  const rows = isLegalResponse ? findRepeatedRows(references, sample) : [];
+  // Closing tags belong to the line of the last row, so a further row changes that line although nothing is lost.
+  const contents = new Set(rows.length > 0 ? linesOf(sample).split("\n").map(contentOf) : []);
+  const hasLoss = missing.some((line) => !contents.has(contentOf(line)));
   const repetition = { ...difference, found: `a further ${quoted(rows, [])}`, usual: "nothing", isUsuallyList: true };
   return [
-    ...(missing.length > 0 ? [{ ...difference, kind: "loss" } as const] : []),
+    ...(hasLoss ? [{ ...difference, kind: "loss" } as const] : []),
     ...(rows.length > 0 ? [{ ...repetition, kind: "value" } as const] : []),
     ...(links.length > 0 ? [{ ...difference, kind: "added" } as const] : []),
   ];
 }
 
-/** Returns the lines with content that the body has twice. A notice may share its markup with the usual lines. */
-function duplicatesAmong(lines: readonly string[], sample: Sample): readonly string[] {
-  const copiesByLine = Map.groupBy(linesOf(sample).split("\n"), (line) => line.trim());
-  return lines.filter(
-    (line) => /(^|>)\s*[^<\s]|\b(href|src|value)=/.test(line) && (copiesByLine.get(line)?.length ?? 0) > 1,
+/** Returns the contents of the rows that the body has more often than usual. A row shows the data of one item. */
+function findRepeatedRows(references: readonly Sample[], sample: Sample): readonly string[] {
+  const values = distinctiveValuesOf(sample);
+  const tagOf = (line: string): string => /^<\w+/.exec(line)?.[0] ?? "";
+  const [own = [], ...usual] = [sample, ...references].map((each) => linesOf(each).split("\n"));
+  const showsItem = (line: string): boolean => {
+    const words = spacedWordsOf(contentOf(line));
+    return values.some((value) => words.includes(value));
+  };
+  // A notice may name an item, in another element than the rows have.
+  const rowTags = new Set(usual.flat().filter(showsItem).map(tagOf));
+  const [rows = [], ...usualRows] = [own, ...usual].map((lines) =>
+    lines.filter((line) => rowTags.has(tagOf(line))).map(contentOf),
   );
+  const countIn = (texts: readonly string[], text: string): number => texts.filter((each) => each === text).length;
+  const { repeated } = new OutputModel(usualRows.map((texts) => texts.join("\n"))).compare(rows.join("\n"));
+  return repeated.filter(
+    (text) => showsItem(text) && countIn(rows, text) > Math.max(1, ...usualRows.map((each) => countIn(each, text))),
+  );
+}
+
+/** Returns the words of each value that tells an item from the others that were read. A number may be any count. */
+function distinctiveValuesOf(sample: Sample): readonly string[] {
+  const itemsOf = ({ call }: SeenCall): readonly Item[] =>
+    call.tableNames.flatMap((table) => itemsIn(call.response, table));
+  const callsByRead = Map.groupBy(
+    sample.calls.filter(({ call }) => call.access !== "write"),
+    callText,
+  );
+  return [...callsByRead.values()].flatMap((calls) => {
+    const items = [...new Map(calls.flatMap(itemsOf).map((item) => [canonical(item), item])).values()];
+    if (items.length < 2) return [];
+    // A key such as "ITEM#tea" is shown without its prefix.
+    const values = items.flatMap((item) => [
+      ...new Set(valuesIn([item]).flatMap((text) => masked(text, sample).split("#").map(spacedWordsOf))),
+    ]);
+    return [...Map.groupBy(values, (value) => value)]
+      .filter(([value, copies]) => copies.length === 1 && /\p{L}/u.test(value))
+      .map(([value]) => value);
+  });
+}
+
+/** Returns the text of a line and the address of its image. The target of a link is left out: it may be a cursor. */
+function contentOf(line: string): string {
+  return line
+    .replaceAll(/<[^>]*>?/g, (tag) => ` ${/\ssrc=["']?([^\s"'>]+)/.exec(tag)?.[1] ?? ""} `)
+    .replaceAll(/\s+/g, " ")
+    .trim();
+}
+
+/** Returns the words with a space before and after each, so that `includes` finds only whole words. */
+function spacedWordsOf(text: string): string {
+  return ` ${text.match(/[\p{L}\p{N}]+/gu)?.join(" ") ?? ""} `;
 }
 
 function optionsOf(sample: Sample): FactOptions {

@@ -343,8 +343,8 @@ const timeLimits: Drill["assertions"] = [
   { kind: "recovery", msMax: 5_000 },
 ];
 
-test("an application that dies at the first fault fails outage and recovery", async () => {
-  const verdict = await cluster({ diesAt: 1_200 }).run({
+test("an application that dies of a call in the first fault fails outage and recovery", async () => {
+  const verdict = await cluster({ cutOffAt: 1_200, diesAt: 1_200 }).run({
     ...drillOf({ atMs: 0, fault: kill("az-1", 2_000) }),
     assertions: timeLimits,
   });

@@ -54,7 +54,7 @@ function check(
 const resultsOf = (at: number, job?: Job) => check(at, job).map(({ result }) => result);
 
 test("a job whose work runs out amid successful calls is untested, whether it idles, polls or changes tables", () => {
-  for (const at of [7_000, 22_000, 35_000, 50_000, 68_000]) {
+  for (const at of [7_000, 22_000, 29_900, 30_500, 35_000, 39_900, 40_500, 50_000, 59_900, 61_000, 68_000]) {
     assert.deepEqual(resultsOf(at), untested, `idle from ${at}`);
     assert.deepEqual(resultsOf(at, { pollMs: 1_000 }), untested, `polling from ${at}`);
   }
@@ -63,8 +63,8 @@ test("a job whose work runs out amid successful calls is untested, whether it id
   for (const { actual } of check(22_000)) assert.match(actual, /no fault explains.*enough work.*--may-exit/);
 });
 
-test("a stop at the start or the end of any fault fails, also if no router has recorded a failed call", () => {
-  for (const at of [9_900, 10_100, 14_500, 29_900, 30_500, 39_900, 40_500, 59_900, 61_000]) {
+test("a stop at the loss of a router fails, also if no router has recorded a failed call", () => {
+  for (const at of [9_900, 10_100, 14_500]) {
     assert.deepEqual(resultsOf(at), failed, `idle from ${at}`);
     assert.deepEqual(resultsOf(at, { pollMs: 1_000 }), failed, `polling from ${at}`);
   }
@@ -87,13 +87,13 @@ test("the end of the work excuses neither an earlier outage nor a late recovery"
 test("one long pause at the start does not let a distant fault explain the end of the work", () => {
   const isIdleAt = (at: number) => at > 0 && at < 3_000;
   for (const at of [22_000, 50_000, 75_000]) assert.deepEqual(resultsOf(at, { isIdleAt }), untested, `from ${at}`);
-  assert.deepEqual(resultsOf(40_500, { isIdleAt }), failed);
+  assert.deepEqual(resultsOf(10_500, { isIdleAt }), failed);
 });
 
 test("a later fault explains a stop only if the next call was due by then", () => {
   assert.deepEqual(resultsOf(8_600), untested);
   assert.deepEqual(resultsOf(9_200), failed);
-  assert.deepEqual(resultsOf(37_000, { isIdleAt: (at) => at % 5_000 > 2_000 }), failed);
+  assert.deepEqual(resultsOf(7_000, { isIdleAt: (at) => at % 5_000 > 2_000 }), failed);
 });
 
 test("a new rejection after the faults explains a loss only if it follows a failed call", () => {
@@ -110,5 +110,5 @@ test("an overloaded machine leaves a job without work untested, but not one that
   const isIdleAt = (at: number) => at >= 63_000 && at < 71_000;
   assert.deepEqual(resultsOf(80_000, { overridesAt, isIdleAt }), failed);
   assert.deepEqual(resultsOf(80_000, { overridesAt, isIdleAt, overloads }), untested);
-  assert.deepEqual(resultsOf(60_500, { overloads }), failed);
+  assert.deepEqual(resultsOf(10_500, { overloads: [{ began: start + 11_000, ended: start + 22_000 }] }), failed);
 });

@@ -1,6 +1,6 @@
 // Marks the losses of traffic that no fault can explain, such as that of a job whose work has run out. A fault explains
-// a loss that begins near its start or its end, or near an impaired call to any table. The start and the end count by
-// themselves, because the call that stopped the application may have reached no router.
+// a loss that begins near an impaired call to any table, or near a time at which the call that stopped the application
+// may have left no record, as when a router is lost.
 import { injectedEffect } from "@azimuth/faults/legacy-names.ts";
 import type { DrillTimes, Timed } from "../../evidence/drill-times.ts";
 import type { LoggedFault } from "../../evidence/logged-fault.ts";
@@ -52,9 +52,12 @@ function changesOf(fault: LoggedFault, routers: readonly string[]): readonly Tim
   const { began, injectedAt = began, ended, until, processes, instances = [], operation, outside } = fault;
   // The times of the single effects of these faults are unknown.
   if (instances.length > 0 || operation !== undefined || outside !== undefined) return [{ began, ended: until }];
-  const hasRouter = processes.some((name) => routers.includes(name));
+  if (processes.some((name) => routers.includes(name)))
+    return [{ began, ended: Math.min(until, injectedAt + removalMs) }];
+  // The routers record every call that a fault of storage nodes impairs.
+  if (processes.length > 0) return [];
   return [
-    { began, ended: hasRouter ? Math.min(until, injectedAt + removalMs) : injectedAt },
+    { began, ended: injectedAt },
     { began: ended, ended: until },
   ];
 }

@@ -17,6 +17,8 @@ const [untested, failed] = [
 interface Job {
   /** The time between its calls after the end of its work. Without it, the job is silent. */
   readonly pollMs?: number;
+  /** The processes of the second fault. */
+  readonly processes?: readonly string[];
   readonly isIdleAt?: (at: number) => boolean;
   readonly overloads?: NonNullable<History["overloads"]>;
   readonly overridesAt?: (at: number) => Parameters<typeof request>[3];
@@ -25,7 +27,7 @@ interface Job {
 /** A zone with a router is down from 10 to 30 s, and one without a router from 40 to 60 s. */
 function check(
   workEndsAt: number,
-  { pollMs = Infinity, overridesAt = () => ({}), isIdleAt, overloads = [] }: Job = {},
+  { pollMs = Infinity, overridesAt = () => ({}), isIdleAt, overloads = [], processes = ["node-1"] }: Job = {},
 ) {
   const requests = [];
   for (let at = 0; at < 90_000; at += at < workEndsAt ? 100 : pollMs) {
@@ -41,7 +43,7 @@ function check(
     times,
     layout: { regions: [], routers: ["router-1", "router-2"] },
     log: { requests, gaps: [], openGaps: [], unserved: [], silent: [] },
-    faults: [kill("router-1", 10_000), kill("node-1", 40_000)],
+    faults: [kill("router-1", 10_000), { ...kill("node-1", 40_000), processes }],
   } as unknown as History;
   const analysis = { findings: [], warnings: [], analysed: 0, unanalysedTables: [] };
   const evidence = { ...measureCalls(history, () => {}), ...analysis, times, hasFaults: true };
@@ -68,6 +70,13 @@ test("a stop at the loss of a router fails, also if no router has recorded a fai
     assert.deepEqual(resultsOf(at), failed, `idle from ${at}`);
     assert.deepEqual(resultsOf(at, { pollMs: 1_000 }), failed, `polling from ${at}`);
   }
+});
+
+test("a stop at the start or the end of a fault that names no process fails", () => {
+  for (const at of [39_900, 40_500, 59_900, 61_000]) {
+    assert.deepEqual(resultsOf(at, { processes: [] }), failed, `idle from ${at}`);
+  }
+  assert.deepEqual(resultsOf(50_000, { processes: [] }), untested);
 });
 
 test("a stop after a call that failed, waited or got a new error fails", () => {
